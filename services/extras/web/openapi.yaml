@@ -1569,13 +1569,14 @@ components:
         - $ref: "#/components/schemas/Reservation"
         - type: object
           description: a reservation as it is now, or as it has ended. The server knows no change from before its own start
-          required: [alternate_port, alternate_pad, change, setback, booked_in, granted_in, reassigned_in, own_length, cleared_in, uncleared_in, asked_in, may_start_until]
+          required: [alternate_port, alternate_pad, change, setback, booked_in, booked_at, granted_in, reassigned_in, own_length, cleared_in, uncleared_in, asked_in, may_start_until]
           properties:
             alternate_port: {type: string, nullable: true, description: "port to divert to; null: no alternate"}
             alternate_pad: {type: string, nullable: true, description: "pad to divert to; null: no alternate"}
             change: {$ref: "#/components/schemas/FlightChange", description: the last change of the reservation}
             setback: {$ref: "#/components/schemas/FlightChange", description: "the last change that took something away, and that the operator has not asked for"}
             booked_in: {type: integer, description: "height of the block that has made it; 0: not known"}
+            booked_at: {type: integer, description: "time of that block, in ms since 1970; 0: not known"}
             granted_in: {type: integer, description: height of the last block with a receipt that gives it a window}
             reassigned_in: {type: integer, description: "height of the last block that gave its flight to another aircraft; 0: none"}
             own_length: {type: integer, description: "ms of its window without a turnaround, which is time added to reach the aircraft's next take-off; 0: not known"}
@@ -1806,6 +1807,7 @@ components:
         start: {type: integer, description: "only in a `setback`: start of the slot just after it, in ms since 1970"}
         end: {type: integer, description: "only in a `setback`: end of the slot just after it, in ms since 1970"}
         closed_port: {type: string, description: "only in a `setback` by a transaction that closed pads of a single port: that port"}
+        closed_until: {type: integer, description: "only in a `setback` that left all pads of `closed_port` closed until a known time: when the first pad was then due to reopen, in ms since 1970"}
         reason: {type: string, description: "only in a `setback` by a closure that gave a reason. If one transaction has closures with different reasons, only a reservation that has stayed on its closed pad has it"}
     Week:
       type: object

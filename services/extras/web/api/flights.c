@@ -54,6 +54,8 @@ static void put_place(struct json *json, const struct setback_place *place)
 	json_number(json, "end", place->end);
 	if (place->closed_port[0] != '\0')
 		json_text(json, "closed_port", place->closed_port);
+	if (place->closed_until != 0)
+		json_number(json, "closed_until", place->closed_until);
 	if (place->reason[0] != '\0')
 		json_text(json, "reason", place->reason);
 }
@@ -96,6 +98,7 @@ static void put_row(struct json *json, const char *name, const struct web *web,
 	json_bool(json, "withdrawn",
 		flight_index_is_withdrawn(web->flights, reservation));
 	json_number(json, "booked_in", (int64_t)row->past.booked);
+	json_number(json, "booked_at", row->past.booked_at);
 	json_number(json, "granted_in", (int64_t)row->past.granted);
 	json_number(json, "reassigned_in", (int64_t)row->past.reassigned);
 	json_number(json, "own_length", row->past.own_length);

@@ -410,6 +410,7 @@ static void take_setback(const struct state *state, struct flight_past *past,
 	convert_text(place->reason, sizeof(place->reason), reason);
 	convert_text(place->closed_port, sizeof(place->closed_port),
 		tx_closures_port(tx));
+	place->closed_until = tx_closures_until(state, tx, place->end);
 }
 
 /* `tx`: the transaction that has caused the change, or NULL. */
@@ -428,6 +429,7 @@ static void take_change(struct flight_index *index,
 	if (at == TABLE_NONE) {
 		at = add_row(index, &record->id, change->party);
 		row_at(index, at)->past.booked = block->height;
+		row_at(index, at)->past.booked_at = block->time;
 	}
 
 	struct flight_past *past = &row_at(index, at)->past;

@@ -35,6 +35,7 @@ struct setback_place {
 	time_ms start, end;
 	/* The closure that has caused it. Empty: none, or not known. */
 	char closed_port[PERCH_NAME_MAX + 1], reason[64 + 1];
+	time_ms closed_until; /* as tx_closures_until() returned it then */
 };
 
 struct flight_past {
@@ -57,6 +58,7 @@ struct flight_past {
 	uint64_t booked;     /* the same for the block that has made it */
 	uint64_t asked;      /* the same for a granted request or emergency */
 	uint64_t reassigned; /* the same for a change of its aircraft */
+	time_ms booked_at;   /* the time of the block `booked` */
 	/* Until then, the pad may obey an order to take off, even if the
 	 * reservation has ended or has become a landing. 0: no take-off was
 	 * cleared, or the port has reported its outcome. */

@@ -2,6 +2,7 @@
 #include "tx_closures.h"
 
 #include "gen/table.h"
+#include "plan/note.h"
 
 /* Read the port, the pad and the reason of a closure, also in an old block.
  * False: the operation is none. */
@@ -79,4 +80,31 @@ struct view tx_closures_port(const struct tx *tx)
 		port = op.port;
 	}
 	return port;
+}
+
+time_ms tx_closures_until(
+	const struct state *state, const struct tx *tx, time_ms time)
+{
+	static struct record_port port; /* too large for the stack */
+	uint64_t first = UINT64_MAX;
+	size_t index;
+
+	if (!state_port_find(state, tx_closures_port(tx), &index))
+		return 0;
+
+	state_port_at(state, index, &port);
+	for (size_t i = 0; i < port.pads_count; i++) {
+		uint64_t last = 0;
+
+		for (size_t k = 0; k < port.pads[i].closures_count; k++) {
+			auto closure = &port.pads[i].closures[k];
+
+			if (closure->from < (uint64_t)time &&
+				closure->until > last)
+				last = closure->until;
+		}
+		if (last < first)
+			first = last;
+	}
+	return first < PLAN_NO_END ? (time_ms)first : 0;
 }

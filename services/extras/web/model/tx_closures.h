@@ -16,5 +16,9 @@ struct view tx_closures_reason(const struct state *state, const struct tx *tx,
 	const struct record_reservation *record);
 /* Return the port of the closures. It is empty if their ports differ. */
 struct view tx_closures_port(const struct tx *tx);
+/* Return when the first pad of that port is free of the closures that begin
+ * before `time`. 0: a pad has no such closure, or the reopening is unknown. */
+time_ms tx_closures_until(
+	const struct state *state, const struct tx *tx, time_ms time);
 
 #endif

@@ -156,6 +156,14 @@ def reasons_of_closures(cluster, web, alice, _):
     assert reader.sees(on_a, state="revoked")["setback"]["reason"] == "着氷"
     assert reader.sees(on_b, state="revoked")["setback"]["reason"] == "x" * 64
 
+    whole = [slot(84), slot(84, "B")]
+    lost = submit(alice, whole[:1])[0]
+    booked_at = reader.sees(lost, state="confirmed")["change"]["time"]
+    whole[1][1].update(start=whole[0][1]["start"], end=whole[0][1]["end"] + HOUR)
+    close((whole[1], "wind"), (whole[0], "wind"))
+    row = reader.sees(lost, state="revoked", booked_at=booked_at)
+    assert row["setback"]["closed_until"] == whole[0][1]["end"], "when the first pad reopens"
+
     close((slots[2], "paint"))
     setback = reader.sees(diverted, port="naha")["setback"]
     assert [setback[name] for name in ("port", "closed_port", "reason")] == [
@@ -163,6 +171,7 @@ def reasons_of_closures(cluster, web, alice, _):
         "haneda",
         "paint",
     ]
+    assert "closed_until" not in setback, "the other pad is open"
     cluster.wallet("authority", "cancel", diverted.hex())
     assert "reason" not in reader.sees(diverted, state="cancelled")["setback"]
     haneda.close()
