@@ -350,8 +350,12 @@ static void rebook_flights(struct plan_draft *draft, const struct halves *lost)
 		if (!copy->is_rebooked &&
 			port_is_night(last->port,
 				latest_of(wish.halves[0].start, draft->now),
-				copy->successor_start))
+				copy->successor_start)) {
+			draft_note_wish(draft, PLAN_WARNING,
+				NOTE_MAYBE_REBOOKED, plan->flight_count - 1,
+				last);
 			continue;
+		}
 
 		copy->is_rebooked = true;
 		plan->flights[plan->flight_count - 1].status = PLAN_MOVED;

@@ -67,6 +67,9 @@ static const char *const texts[] = {
 		   "evaluator has the history that would show it."),
 	[NOTE_REBOOKED] = N_(
 		"Left out: this flight was booked again already. {3} has {0}."),
+	[NOTE_MAYBE_REBOOKED] =
+		N_("This flight may have been booked again already. {3} has "
+		   "{0}. Check that you need both flights."),
 	[NOTE_DISPLACES] =
 		N_("This displaces a flight of lower priority. {3} has {0}."),
 	[NOTE_UNCONFIRMED] = N_("This port only holds the new booking. Confirm "

@@ -52,6 +52,7 @@ struct plan_window {
 	X(DIFFERS, "differs")                                                  \
 	X(MAYBE_MOVED, "maybe_moved")                                          \
 	X(REBOOKED, "rebooked")                                                \
+	X(MAYBE_REBOOKED, "maybe_rebooked")                                    \
 	X(DISPLACES, "displaces")                                              \
 	X(UNCONFIRMED, "unconfirmed")                                          \
 	X(NO_ROOM, "no_room")                                                  \

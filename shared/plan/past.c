@@ -144,16 +144,29 @@ bool past_is_same_route(const struct half *first, const struct half *other)
 		       past_booked_slot(other->pair).port) == 0;
 }
 
+/* Return the latest start of a dropped flight's successor. An earlier `rebook`
+ * has searched from its own time on, which may be as late as now. */
+static time_ms last_successor_start(
+	const struct plan_draft *draft, const struct half *dropped)
+{
+	time_ms now = draft->request->action == PLAN_REBOOK ? draft->now : 0;
+
+	return latest_of(dropped->old.start, now) + PLAN_WAIT_MS;
+}
+
 /* True if a flight of the same route was booked after another was dropped. */
 static bool can_replace(struct plan_draft *draft, const struct half *later,
-	const struct half *dropped)
+	const struct half *dropped, bool allows_night)
 {
 	if (!half_is_dropped(dropped) ||
 		later->row->record.height <= dropped->row->record.height)
 		return false;
 
-	time_ms by_ms = past_first_start(draft, later) - dropped->old.start;
-	if (by_ms < 0 || by_ms > PLAN_WAIT_MS)
+	time_ms start = past_first_start(draft, later),
+		by_ms = start - dropped->old.start;
+	if (by_ms < 0 || start > last_successor_start(draft, dropped) ||
+		(!allows_night &&
+			port_is_night(later->port, dropped->old.start, start)))
 		return false;
 
 	uint64_t ended = past_end_height(draft, dropped);
@@ -200,15 +213,45 @@ static int by_booking(const void *a, const void *b)
 	return one == other ? halves_by_start(a, b) : one < other ? -1 : 1;
 }
 
+/* What a flight is to the others of its route. */
+struct succession {
+	size_t next; /* the position of its successor; 0: none */
+	bool is_successor;
+};
+
 /* The ledger does not link the two. So each new flight stands for the nearest
  * dropped flight before it that has no successor yet. */
+static void link_successors(struct plan_draft *draft,
+	const struct halves *peers, struct succession *links, bool allows_night)
+{
+	struct half *const *items = peers->items;
+
+	for (size_t i = 0; i < peers->count && draft_spend(draft, 3 * i); i++) {
+		size_t nearest = i;
+
+		for (size_t k = 0; k < i && !links[i].is_successor; k++) {
+			if (links[k].next == 0 &&
+				can_replace(draft, items[i], items[k],
+					allows_night) &&
+				(nearest == i ||
+					items[k]->old.start >
+						items[nearest]->old.start))
+				nearest = k;
+		}
+		if (nearest == i)
+			continue;
+		links[nearest].next = i;
+		links[i].is_successor = true;
+	}
+}
+
 struct half *past_successor(
 	struct plan_draft *draft, const struct half *dropped)
 {
 	struct halves peers = {0};
 	struct half *last = NULL;
 	struct period time = {dropped->old.start - LOCAL_DAY_MS / 2,
-		dropped->old.start + PLAN_WAIT_MS};
+		last_successor_start(draft, dropped)};
 
 	if (!need_flights(draft, PLAN_NEED_FLIGHTS, "", time.from))
 		return NULL;
@@ -224,24 +267,17 @@ struct half *past_successor(
 	}
 	halves_sort(&peers, by_booking);
 
-	for (size_t i = 0; i < peers.count && draft_spend(draft, 3 * i); i++) {
-		struct half **nearest = NULL;
+	/* A flight of the same working day is the more likely successor. */
+	struct succession *links = calloc(peers.count + 1, sizeof(*links));
+	CHECK(links != NULL);
+	link_successors(draft, &peers, links, false);
+	link_successors(draft, &peers, links, true);
 
-		for (struct half **at = peers.items; at < peers.items + i;
-			at++) {
-			if (*at != NULL &&
-				can_replace(draft, peers.items[i], *at) &&
-				(nearest == NULL ||
-					(*at)->old.start >
-						(*nearest)->old.start))
-				nearest = at;
-		}
-		if (nearest == NULL)
-			continue;
-		if (*nearest == dropped)
-			dropped = last = peers.items[i];
-		*nearest = NULL;
+	for (size_t i = 0; i < peers.count; i++) {
+		if (peers.items[i] == dropped && links[i].next != 0)
+			dropped = last = peers.items[links[i].next];
 	}
+	free(links);
 	free(peers.items);
 	return last;
 }
