@@ -7,10 +7,12 @@ import test from "node:test";
 
 const DESK = "../../../../services/extras/web/page/desk/";
 globalThis.ResizeObserver = class {}; // local.js imports dom.js
+globalThis.matchMedia = () => ({}); // timeline.js asks for the width
 const {DAY, HOUR, MINUTE, clockFrom} = await import(DESK + "local.js");
 const {marksOf, placeCards, sideOf} = await import(DESK + "axis.js");
 const {axisOf, outsideOf, weekOf} = await import(DESK + "board/period.js");
 const {matcherOf} = await import(DESK + "board/search.js");
+const {startShape} = await import(DESK + "timeline.js");
 
 // Berlin: 28 March 2027 has 23 hours, and 31 October has 25.
 const clock = clockFrom({
@@ -157,4 +159,16 @@ test("a search finds aircraft, ports and ids in any letter case", () => {
     assert.ok(finds(query), query);
   for (const query of ["ja02", "ab1", "12cd", "ja01 hisaka", ".*", "undefined"])
     assert.ok(!finds(query), query);
+});
+
+test("the week shows the day of a flight that begins before its first day", () => {
+  const monday = clock.at("2027-01-04", "00:00"),
+    week = [clock.dayOf(monday)],
+    before = monday - 10 * MINUTE;
+  assert.equal(startShape(clock, week, monday), "00:00");
+  assert.ok(
+    JSON.stringify(startShape(clock, week, before)).includes(
+      `${clock.day(before)}, 23:50`,
+    ),
+  );
 });

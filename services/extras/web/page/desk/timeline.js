@@ -103,6 +103,19 @@ const textPixels = ({title, card}) =>
 const shortTime = (clock, ms) => clock.time(ms).slice(0, 5);
 
 /**
+ * Describe a start in the week's grid. A bar from before the week is in the first
+ * column, so it also shows its own day.
+ * @param {Clock} clock
+ * @param {Period[]} week
+ * @param {number} ms
+ * @returns {Child}
+ */
+export const startShape = (clock, [{from}], ms) =>
+  ms < from
+    ? el("span", {class: "dated"}, `${clock.day(ms)}, ${shortTime(clock, ms)}`)
+    : shortTime(clock, ms);
+
+/**
  * @param {Clock} clock
  * @param {Bar} bar
  */
@@ -494,9 +507,9 @@ export function createTimeline(
               title: labelOf(clock, item),
               "aria-label": `${clock.day(item.start)} ${labelOf(clock, item)}`,
             },
-            shortTime(clock, item.start),
+            startShape(clock, week, item.start),
           )
-        : el("i", {class: "draft"}, shortTime(clock, item.start));
+        : el("i", {class: "draft"}, startShape(clock, week, item.start));
     /** @param {Track} track */
     function rowShape(track) {
       const drafts = track.bands.filter(({kind}) => kind.startsWith("draft"));
