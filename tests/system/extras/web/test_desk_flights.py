@@ -268,7 +268,7 @@ def a_lost_loop_is_booked_again(cluster, tab):
     tab.sees("#lost", "Lost flights: 2.")
 
     tab.press("#lost [name=again]")
-    tab.sees("#side [name=delay]", "Delay the later legs by 1 h 45 min")
+    tab.sees("#side [name=delay]", "Delay the later legs of JA30 by 1 h 45 min")
     assert not tab.read("#side .sign")
     tab.press("#side [name=delay]")
     tab.sees(".change .sentences", "17:45")
@@ -287,7 +287,9 @@ def a_lost_loop_is_booked_again(cluster, tab):
     tab.reload()
     tab.sees("#setback", "JA16")  # only the two dismissed losses are back
     tab.sees("#setback", "More flights are lost or changed (1)")
-    assert not tab.read("#notices .bad")
+    tab.go("flights")
+    tab.sees("#lost", "Lost flights: 2.")
+    assert "JA30" not in "".join(tab.read("#lost"))
 
 
 def files_are_saved(tab, cancelled):

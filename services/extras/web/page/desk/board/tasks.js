@@ -250,7 +250,11 @@ function delayShape(desk, {word, subject, other}, delay) {
     {},
     button(
       "delay",
-      say("Delay the later legs by {0}", length(ms)),
+      say(
+        "Delay the later legs of {0} by {1}",
+        flight.legs[0].aircraft,
+        length(ms),
+      ),
       () => delay(flight.id, ms),
       {class: "primary"},
     ),
