@@ -4,28 +4,38 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import {load} from "../../../support/extras/desk_module.mjs";
+import {groupBy} from "../../../../services/extras/web/page/common/lists.js";
 
-const {HOUR, clockOf} = await load("local", {});
-const {isUrgent, setbackKey, unsettledFlights} = await load("setbacks", {
-  ...(await load("airborne", {})),
-  ...(await load("legs", {HOUR, clockOf})),
-  N_: (text) => text,
-  isLive: ({state}) => ["confirmed", "cleared"].includes(state),
-  isVacated: () => false,
-});
+const {HOUR, clockFrom} = await load("local", {});
+const UTC = clockFrom({offset: 0, changes: []});
+const clocks = new Map(); // by port
+const clockOf = (port) => clocks.get(port) ?? UTC;
+const {isUrgent, setbackKey, unsettledFlights, vanishedFlights} = await load(
+  "setbacks",
+  {
+    ...(await load("airborne", {})),
+    ...(await load("legs", {HOUR, clockOf})),
+    groupBy,
+    N_: (text) => text,
+    isLive: ({state}) => ["confirmed", "cleared"].includes(state),
+    isVacated: () => false,
+  },
+);
 
 const MONDAY = Date.UTC(2027, 0, 4);
 const LOSS = 10; // the block in which flights are lost
 const at = (hours) => MONDAY + hours * HOUR;
 
 // Return a flight of JA1 from haneda to naha. Its take-off is so many hours after
-// Monday's midnight. `both` and `landing` replace fields of its rows.
+// Monday's midnight, when it was booked. `both` and `landing` replace fields of its rows.
 function flight(hours, booked_in, both = {}, landing = {}) {
   const row = {
     aircraft: "JA1",
     pad: "A",
     state: "confirmed",
     booked_in,
+    booked_at: at(0),
+    reservation: `${hours} ${booked_in}`,
     granted_in: booked_in,
     change: {height: booked_in},
     ...both,
@@ -58,18 +68,18 @@ function hit({id, legs}, setback, later) {
 }
 
 const lose = (one, height = LOSS) => hit(one, {to: "revoked", height});
+const closeOut = (one, until) =>
+  hit(one, {to: "revoked", closed_until: at(until)});
 const [MORNING, AFTERNOON] = [lose(flight(9, 1)), lose(flight(15, 1))];
 const WITH_ALTERNATE = lose(flight(9, 1, {}, {alternate_port: "kansai"}));
 const MOVE = {to: "confirmed", moved: true};
 const WITHDRAWAL = {from: "cleared", to: "confirmed"};
 const NEXT = {change: {height: 11}};
 
-// The flights, the take-offs of those that are unsettled, and the circumstances. By
-// default, it is 08:00 on Monday, no port is closed, and nothing is dismissed.
+// The flights, the take-offs of those that are unsettled, and the dismissed flights.
 const CASES = {
   "a loss": [[MORNING], [9]],
-  "a loss of last week": [[MORNING], [9], {now: 200}],
-  "a dismissed loss": [[MORNING, AFTERNOON], [15], {dismissed: [MORNING]}],
+  "a dismissed loss": [[MORNING, AFTERNOON], [15], [MORNING]],
   "a flight that its operator has cancelled": [
     [flight(9, 1, {state: "cancelled"})],
     [],
@@ -89,7 +99,6 @@ const CASES = {
   "a rebooking of a flight in the small hours": [
     [lose(flight(1, 1)), flight(8, 11)],
     [],
-    {now: 0},
   ],
   "a rebooking that is flown": [
     [MORNING, flight(10, 11, {state: "released"})],
@@ -107,10 +116,6 @@ const CASES = {
     [MORNING, lose(flight(10, 11), 12), flight(11, 13)],
     [],
   ],
-  "a rebooking that a spare takes over": [
-    [MORNING, flight(10, 11, {aircraft: "JA2", reassigned_in: 12})],
-    [],
-  ],
   "a rebooking that is diverted": [
     [
       WITH_ALTERNATE,
@@ -121,6 +126,10 @@ const CASES = {
 
   "a flight that was booked before the loss": [[MORNING, flight(10, 2)], [9]],
   "another aircraft": [[MORNING, flight(10, 11, {aircraft: "JA2"})], [9]],
+  "another aircraft's flight that a spare takes over": [
+    [MORNING, flight(10, 11, {aircraft: "JA7", reassigned_in: 12})],
+    [9],
+  ],
   "another destination": [[MORNING, flight(10, 11, {}, {port: "kansai"})], [9]],
   "a flight to the alternate": [
     [WITH_ALTERNATE, flight(10, 11, {}, {port: "kansai"})],
@@ -139,10 +148,10 @@ const CASES = {
     [MORNING, AFTERNOON, flight(16, 11), flight(17, 11)],
     [],
   ],
-  "a dismissed loss takes no rebooking": [
+  "a dismissed loss keeps its rebooking": [
     [MORNING, AFTERNOON, flight(16, 11)],
-    [],
-    {dismissed: [AFTERNOON]},
+    [9],
+    [AFTERNOON],
   ],
 
   "the next day's flight": [[AFTERNOON, flight(24 + 9, 11)], [15]],
@@ -151,35 +160,37 @@ const CASES = {
     [24 + 9],
   ],
   "daily repeats": [[MORNING, flight(24 + 9, 11), flight(48 + 9, 11)], [9]],
-  "daily repeats, on their days": [
-    [MORNING, flight(24 + 9, 11), flight(48 + 9, 11)],
-    [9],
-    {now: 60},
-  ],
-  "the repeat of another flight of that day": [
-    [flight(9, 1), AFTERNOON, flight(24 + 9, 11)],
-    [15],
-    {now: 30},
-  ],
   "the rebooking of the next day's loss": [
-    [AFTERNOON, lose(flight(24 + 9, 1)), flight(24 + 10, 11)],
+    [
+      AFTERNOON,
+      lose(flight(24 + 9, 1)),
+      flight(24 + 10, 11, {booked_at: at(30)}),
+    ],
     [15],
-    {now: 30},
   ],
   "a rebooking after a closure that lasts overnight": [
-    [AFTERNOON, flight(24 + 6, 11)],
+    [closeOut(flight(15, 1), 24 + 6), flight(24 + 6, 11)],
     [],
-    {reopens: 24 + 6},
+  ],
+  "a rebooking for the same time of the next day": [
+    [closeOut(flight(9, 1), 24 + 9), flight(24 + 9, 11)],
+    [],
+  ],
+  "a rebooking for the time of another flight of the lost day": [
+    [
+      flight(6, 1, {state: "released"}),
+      closeOut(flight(15, 1), 24 + 6),
+      flight(24 + 6, 11),
+    ],
+    [],
   ],
   "the next day's flight, after a short closure": [
-    [AFTERNOON, flight(24 + 6, 11)],
+    [closeOut(flight(15, 1), 16), flight(24 + 6, 11)],
     [15],
-    {reopens: 16},
   ],
   "a rebooking on the next morning": [
-    [AFTERNOON, flight(24 + 8, 11)],
+    [AFTERNOON, flight(24 + 8, 11, {booked_at: at(24 + 7)})],
     [],
-    {now: 24 + 7},
   ],
 
   "a moved flight": [[hit(flight(9, 1), MOVE, NEXT)], [9]],
@@ -199,25 +210,96 @@ const CASES = {
   "a loss after a dismissed move": [
     [lose(flight(9, 1), 12)],
     [9],
-    {dismissed: [hit(flight(9, 1), MOVE)]},
+    [hit(flight(9, 1), MOVE)],
   ],
 };
 
-for (const [name, [flights, unsettled, given = {}]] of Object.entries(CASES))
+const startsOf = (flights) => flights.map(({legs}) => legs[0].start);
+
+for (const [name, [flights, unsettled, dismissed]] of Object.entries(CASES))
   test(name, () => {
-    const found = unsettledFlights(flights, {
-      dismissed: new Set(given.dismissed?.map(setbackKey)),
-      now: at(given.now ?? 8),
-      reopensAt: () => (given.reopens ? at(given.reopens) : 0),
-    });
-    assert.deepEqual(
-      found.map(({legs}) => legs[0].start),
-      unsettled.map(at),
+    const found = unsettledFlights(
+      flights,
+      new Set(dismissed?.map(setbackKey)),
     );
+    assert.deepEqual(startsOf(found), unsettled.map(at));
   });
+
+test("a loss appears when its port's clock is loaded", (t) => {
+  // At UTC+9, these are 15:00 on Monday and 08:00 on Tuesday.
+  const flights = [lose(flight(6, 1)), flight(23, 11)];
+  assert.deepEqual(unsettledFlights(flights, new Set()), []);
+  t.after(() => clocks.clear());
+  clocks.set("haneda", clockFrom({offset: 9 * 60, changes: []}));
+  assert.deepEqual(unsettledFlights(flights, new Set()), [flights[0]]);
+});
+
+test("the work grows with the fleet, and a second drawing repeats none of it", () => {
+  let reads = 0;
+  const counted = ({id, legs}) => ({
+    id,
+    get legs() {
+      reads++;
+      return legs;
+    },
+  });
+  const fleetOf = (size) =>
+    Array.from({length: size}, (_, i) => ({aircraft: "JA" + i}))
+      .flatMap((own) => [lose(flight(9, 1, own)), flight(24 + 9, 11, own)])
+      .map(counted);
+  function readsFor(flights) {
+    reads = 0;
+    assert.equal(
+      unsettledFlights(flights, new Set()).length,
+      flights.length / 2,
+    );
+    return reads;
+  }
+
+  const [small, large] = [fleetOf(10), fleetOf(100)];
+  assert.ok(10 * readsFor(small) >= readsFor(large));
+  assert.ok(readsFor(large) <= large.length);
+});
+
+test("only an upcoming flight is missed when the server no longer lists it", () => {
+  const [past, listed, missing] = [7, 10, 11].map((hours) => flight(hours, 1));
+  const before = [past, listed, missing, flight(12, 1, {state: "cancelled"})];
+  const flightOf = (id) => (id === listed.id ? listed : undefined);
+  assert.deepEqual(vanishedFlights(before, flightOf, at(8)), [missing]);
+});
 
 test("a loss is red from an hour before its take-off until its end", () =>
   assert.deepEqual(
     [7.9, 8.1, 9.3, 9.4].map((hours) => isUrgent(MORNING, at(hours))),
     [false, true, true, false],
   ));
+
+test("the board highlights only an unsettled loss", async () => {
+  const {tracksOf} = await load("board/picture", {
+    ...(await load("board/period", {HOUR})),
+    say: String,
+    portName: String,
+    listedState: String,
+    flightStateText: String,
+    isDropped: () => true,
+    needsAttention: () => true,
+  });
+  const flights = [MORNING, AFTERNOON];
+  const [{bars}] = tracksOf(
+    {from: at(0), until: at(24)},
+    {
+      fleet: [],
+      flights,
+      drafts: [],
+      risks: new Map(flights.map((one) => [one, [{word: "setback"}]])),
+      marked: new Set(),
+      unsettled: new Set([AFTERNOON]),
+      isUrgent: () => false,
+      headShape: String,
+    },
+  );
+  assert.deepEqual(
+    bars.map(({mood}) => mood),
+    ["dropped done", "dropped"],
+  );
+});

@@ -8,7 +8,7 @@ import {watchNames} from "../common/names.js";
 import {number, say} from "../common/words.js";
 import {callShape} from "./call.js";
 import {flightList} from "./flight_list.js";
-import {DAY, clockOf} from "./local.js";
+import {clockOf} from "./local.js";
 import {recall, remember} from "./memory.js";
 import {button} from "./plan/forms.js";
 import {followPorts} from "./port_list.js";
@@ -21,25 +21,14 @@ import {
   setbackKey,
   setbackText,
   unsettledFlights,
+  vanishedFlights,
 } from "./setbacks.js";
 import {signal} from "./signals.js";
-/** @import {Port} from "#openapi" */
 /** @import {Flight} from "./flight_list.js" */
 /** @import {Desk} from "./main.js" */
 
-/** @typedef {ReturnType<typeof watchSetbacks>} Setbacks */
-
-/**
- * Return when the first pad of a port is free of the closures that begin before a time.
- * @param {Port} port
- * @param {number} ms
- */
-const reopeningOf = ({pads}, ms) =>
-  Math.min(
-    ...pads.map(({closures}) =>
-      Math.max(0, ...closures.map(({from, until}) => (from < ms ? until : 0))),
-    ),
-  );
+const isPilotShown = () =>
+  Boolean(document.querySelector("#view-pilot:not([hidden])"));
 
 /**
  * The pilot hears no setback of another flight. In the air, the pilot's view has its
@@ -47,16 +36,27 @@ const reopeningOf = ({pads}, ms) =>
  * @param {Flight} flight
  */
 const isAudible = (flight) =>
-  !document.querySelector("#view-pilot:not([hidden])") ||
+  !isPilotShown() ||
   (!hitLeg(flight).airborne &&
     flight.legs.some(({reservation}) => location.hash.includes(reservation)));
+
+/**
+ * @param {Flight} flight
+ * @param {"moment" | "fullMoment"} form
+ */
+function flightText({legs}, form) {
+  const [{aircraft, port, start}] = legs;
+  return [aircraft, routeOf(legs), clockOf(port)[form](start)]
+    .filter(Boolean)
+    .join(", ");
+}
 
 /**
  * @param {Flight} flight
  * @param {{isRed: boolean, more: number, dismiss: () => void}} options
  */
 function alarmShape(flight, {isRed, more, dismiss}) {
-  const [{aircraft, port, start}] = flight.legs,
+  const [{port, start}] = flight.legs,
     hit = hitLeg(flight);
   return el(
     "div",
@@ -67,9 +67,7 @@ function alarmShape(flight, {isRed, more, dismiss}) {
       el(
         "a",
         {href: "#flights?flight=" + flight.id},
-        [aircraft, routeOf(flight.legs), clockOf(port).moment(start)]
-          .filter(Boolean)
-          .join(", "),
+        flightText(flight, "moment"),
       ),
       ": ",
       clockOf(port).withoutDay(setbackText(hit), start),
@@ -103,30 +101,15 @@ export function watchSetbacks(desk, drawBoard) {
     });
   /** @type {Set<string> | null} */
   let sounded = null; // the keys of the setbacks that this page has signalled
+  /** @type {Flight[]} */
+  let checked = []; // the list at the last check for vanished flights
 
   const hitFlights = () => (list.flights ?? []).filter(hitLeg);
   /** @returns {string[]} */
   const dismissed = () => JSON.parse(recall("localStorage", name)) ?? [];
 
-  /**
-   * Until a closed port is loaded, assume a long closure. That avoids a false alarm
-   * for a flight that was booked again for the next morning.
-   * @param {Flight} flight
-   */
-  function reopensAt(flight) {
-    const port = hitLeg(flight).setback.closed_port;
-    if (!port) return 0;
-    return closed.ports.has(port)
-      ? reopeningOf(closed.ports.get(port), flight.legs.at(-1).end)
-      : desk.now() + DAY;
-  }
-
   const unsettled = () =>
-    unsettledFlights(list.flights ?? [], {
-      dismissed: new Set(dismissed()),
-      now: desk.now(),
-      reopensAt,
-    });
+    unsettledFlights(list.flights ?? [], new Set(dismissed()));
 
   /** @param {Flight[]} flights */
   function dismiss(flights) {
@@ -148,6 +131,20 @@ export function watchSetbacks(desk, drawBoard) {
     sounded = new Set(hitFlights().map(setbackKey));
   }
 
+  function reportVanished() {
+    if (list.problem || !list.isComplete || isPilotShown()) return;
+    for (const flight of vanishedFlights(checked, list.flightOf, desk.now()))
+      desk.notify(
+        () =>
+          `${flightText(flight, "fullMoment")}: ` +
+          say(
+            "This flight is no longer listed, and the reason is unknown. See the flight log.",
+          ),
+        "bad",
+      );
+    checked = list.flights;
+  }
+
   function draw() {
     if (!list.flights) return;
     const flights = unsettled(),
@@ -160,7 +157,8 @@ export function watchSetbacks(desk, drawBoard) {
         .map((one) => hitLeg(one).setback.closed_port)
         .filter(Boolean),
     );
-    list.needClocks(flights.flatMap(({legs}) => legs));
+    list.needClocks(hitFlights().flatMap(({legs}) => legs));
+    reportVanished();
     sound(flights);
     fill(
       root,

@@ -600,6 +600,7 @@ export function createBoard(root, desk) {
       drafts: drafts(),
       risks,
       marked: markedFlights(),
+      unsettled: new Set(unsettled),
       isUrgent: ({legs}) => legs.some(urgent.has),
       headShape,
       mayBook: mayBook(),

@@ -6,7 +6,7 @@ import {callShape} from "./call.js";
 /** @import {Text} from "../common/words.js" */
 
 /**
- * @typedef {(text: Text, mood?: "good" | "warn" | "bad" | "bad can-wait",
+ * @typedef {(text: Text, mood?: "good" | "warn" | "bad",
  *   ports?: string[]) => () => void} Notify
  */
 
@@ -16,12 +16,12 @@ const NOTICE_MS = 8000;
 const NOTICES_MAX = 4;
 
 /** @param {Notice} notice */
-const isBrief = ({mood}) => !mood.startsWith("bad");
+const isBrief = ({mood}) => mood !== "bad";
 
 /**
  * Return draw() and notify(text, mood, ports).
  * mood: "good" and "warn" go by themselves, and
- * "bad" stays until the user closes it; with "can-wait" it is amber. ports: those
+ * "bad" stays until the user closes it. ports: those
  * that the text says to call. notify() returns a function that closes its notice.
  * @param {HTMLElement} root
  * @returns {{notify: Notify, draw: () => void}}

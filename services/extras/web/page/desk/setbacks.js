@@ -1,5 +1,6 @@
 // A setback is a change of a flight that its operator has not asked for. This file
 // decides which setbacks still need the dispatcher, and has the words for them.
+import {groupBy} from "../common/lists.js";
 import {isolated, portName} from "../common/names.js";
 import {N_, isVacated, say, sayWord} from "../common/words.js";
 import {isGivenUp} from "./airborne.js";
@@ -10,14 +11,7 @@ import {HOUR, clockOf} from "./local.js";
 import {unansweredText} from "./readiness.js";
 /** @import {FlightChange, Port} from "#openapi" */
 /** @import {Flight, Row} from "./flight_list.js" */
-
-/**
- * @typedef {object} Circumstances
- * @property {Set<string>} dismissed the results of setbackKey() that the user has dismissed
- * @property {number} now
- * @property {(lost: Flight) => number} reopensAt the end of the closure of the whole
- *   port that has cost this flight; 0: none
- */
+/** @import {Clock} from "./local.js" */
 
 /**
  * Return a lost flight's slot at the port that has closed, and that port as it is now.
@@ -126,23 +120,25 @@ export function isLost(flight) {
 }
 
 /**
- * True if a flight has the aircraft and the ports of a lost flight, or may have been
- * booked with them before it got a spare aircraft or went to its alternate.
+ * Return a text that a flight and its rebooking have in common.
+ * @param {Flight} flight
+ */
+const originOf = ({legs}) =>
+  JSON.stringify([legs[0].aircraft, legs[0].port, legs.length]);
+
+/**
+ * True if a flight has the destination of a lost flight, or has been diverted to the
+ * lost flight's alternate.
  * @param {Flight} flight
  * @param {Flight} lost
  */
-function hasRouteOf({legs}, lost) {
-  const [first, last] = [legs[0], legs.at(-1)],
-    [oldFirst, oldLast] = [lost.legs[0], lost.legs.at(-1)];
+function hasDestinationOf({legs}, lost) {
+  const [first, last, old] = [legs[0], legs.at(-1), lost.legs.at(-1)];
   const isDiverted =
     Boolean(last.setback?.moved) ||
     (first.cleared_in > 0 && last.granted_in > first.cleared_in);
   return (
-    legs.length === lost.legs.length &&
-    first.port === oldFirst.port &&
-    (first.aircraft === oldFirst.aircraft || first.reassigned_in > 0) &&
-    (last.port === oldLast.port ||
-      (last.port === oldLast.alternate_port && isDiverted))
+    last.port === old.port || (last.port === old.alternate_port && isDiverted)
   );
 }
 
@@ -157,65 +153,97 @@ function isOnLaterDay(takeOff, start) {
 }
 
 /**
- * True if a flight can be the rebooking of a lost flight; the ledger does not link the
- * two. It was booked after the loss, on the same route and for the same working day.
- * A later day counts only if no earlier one is possible, and if the flight does not
- * repeat one of the lost flight's day.
+ * True if a flight of the same origin can be the rebooking of a lost flight; the ledger
+ * does not link the two. It was booked after the loss, for the lost flight's working
+ * day, or at most for the first day that was possible when it was booked.
  * @param {Flight} flight
  * @param {Flight} lost
- * @param {Flight[]} flights
- * @param {Circumstances} circumstances
  */
-function canReplace(flight, lost, flights, {now, reopensAt}) {
+function canReplace(flight, lost) {
   const [takeOff] = flight.legs,
     [old] = lost.legs;
-  if (
-    !hasRouteOf(flight, lost) ||
-    takeOff.booked_in <= hitLeg(lost).setback.height ||
-    isOnLaterDay(old, takeOff.start)
-  )
-    return false;
-  if (!isOnLaterDay(takeOff, old.start)) return true;
-  if (isOnLaterDay(takeOff, Math.max(now, reopensAt(lost)))) return false;
-
-  const {date, time} = clockOf(old.port);
-  return !flights.some(
-    (model) =>
-      hasRouteOf(model, lost) &&
-      date(model.legs[0].start) === date(old.start) &&
-      time(model.legs[0].start) === time(takeOff.start),
+  const earliest = Math.max(
+    old.start,
+    takeOff.booked_at,
+    ...lost.legs.map(({setback}) => setback?.closed_until ?? 0),
+  );
+  return (
+    takeOff.booked_in > hitLeg(lost).setback.height &&
+    hasDestinationOf(flight, lost) &&
+    !isOnLaterDay(takeOff, earliest) &&
+    !isOnLaterDay(old, takeOff.start)
   );
 }
 
 /**
+ * Return the lost flights that have no rebooking. Each rebooking settles one loss, even
+ * if it is cancelled or lost in turn: as in the planner, the nearest one before it.
+ * @param {Flight[]} flights of one origin, in order of start
+ */
+function openLosses(flights) {
+  let lost = flights.filter((one) => currentHit(one) && isLost(one));
+  const booked = [...flights].sort(
+    (a, b) => a.legs[0].booked_in - b.legs[0].booked_in,
+  );
+  for (const flight of booked) {
+    const replaced = lost.filter((one) => canReplace(flight, one));
+    const nearest =
+      replaced.findLast(({legs}) => legs[0].start <= flight.legs[0].start) ??
+      replaced[0];
+    lost = lost.filter((one) => one !== nearest);
+  }
+  return lost;
+}
+
+/** @param {Flight[]} flights */
+function findOpen(flights) {
+  const hit = flights.filter(currentHit),
+    lost = new Set(
+      [...groupBy(flights, originOf).values()].flatMap(openLosses),
+    );
+  return {
+    flights,
+    clocks: new Map(hit.map(({legs: [{port}]}) => [port, clockOf(port)])),
+    open: hit.filter((one) => lost.has(one) || one.legs.some(isUnfinished)),
+  };
+}
+
+/** @type {{flights: Flight[], clocks: Map<string, Clock>, open: Flight[]} | undefined} */
+let found; // each drawing asks, so the result is kept until its inputs change
+
+/**
  * Return the flights whose setbacks are not settled. The user can dismiss any setback.
- * A loss is also settled by its rebooking, even if that is cancelled or lost in turn.
- * Each rebooking settles one loss: as in the planner, the nearest one before it.
- * @param {Flight[]} flights all of the operator, in order of start
- * @param {Circumstances} circumstances
+ * A loss is also settled by its rebooking.
+ * @param {Flight[]} flights all of the operator, in order of start; a new array after
+ *   each change
+ * @param {Set<string>} dismissed results of setbackKey()
  * @returns {Flight[]}
  */
-export function unsettledFlights(flights, circumstances) {
-  const hit = flights.filter(
-    (one) => currentHit(one) && !circumstances.dismissed.has(setbackKey(one)),
-  );
-  const lost = new Set(hit.filter(isLost));
-  const since = Math.min(...[...lost].map((one) => hitLeg(one).setback.height));
-  const booked = flights
-    .filter(({legs}) => legs[0].booked_in > since)
-    .sort((a, b) => a.legs[0].booked_in - b.legs[0].booked_in);
-
-  for (const flight of booked) {
-    const replaced = [...lost].filter((one) =>
-      canReplace(flight, one, flights, circumstances),
-    );
-    lost.delete(
-      replaced.findLast(({legs}) => legs[0].start <= flight.legs[0].start) ??
-        replaced[0],
-    );
-  }
-  return hit.filter((one) => lost.has(one) || one.legs.some(isUnfinished));
+export function unsettledFlights(flights, dismissed) {
+  if (
+    found?.flights !== flights ||
+    [...found.clocks].some(([port, clock]) => clock !== clockOf(port))
+  )
+    found = findOpen(flights);
+  return found.open.filter((one) => !dismissed.has(setbackKey(one)));
 }
+
+/**
+ * Return the unfinished flights of an earlier list that the server no longer lists. A
+ * restarted server has no flight that ended before its start. A flight whose time is
+ * over may have been flown, so it does not count.
+ * @param {Flight[]} before
+ * @param {(reservation: string) => Flight | undefined} flightOf in the current list
+ * @param {number} now
+ * @returns {Flight[]}
+ */
+export const vanishedFlights = (before, flightOf, now) =>
+  before.filter(
+    ({legs}) =>
+      legs.some(isUnfinished) &&
+      now < legs.at(-1).end &&
+      !legs.some(({reservation}) => flightOf(reservation)),
+  );
 
 // ---- words ----
 

@@ -105,7 +105,7 @@ export const dismissShape = (flights, dismiss) =>
  * @param {Board} board
  * @param {Child} buttons
  */
-function lostShape(lost, {pick}, buttons) {
+function lostShape(lost, {pick, isStale}, buttons) {
   const isRed = lost.some((one) => isUrgent(one, Date.now()));
   const reasons = new Set(lost.map((one) => setbackText(hitLeg(one))));
   return el(
@@ -118,6 +118,7 @@ function lostShape(lost, {pick}, buttons) {
     el(
       "p",
       {},
+      lastKnownShape(isStale),
       el("strong", {}, say("Lost flights: {0}.", number(lost.length))),
       " ",
       [...groupBy(lost, ({legs}) => legs[0].aircraft)]

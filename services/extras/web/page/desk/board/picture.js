@@ -20,7 +20,7 @@ import {isDropped, needsAttention, riskClass} from "./risks.js";
  */
 function moodOf(flight, risks) {
   const last = flight.legs.at(-1);
-  if (isDropped(flight)) return risks.length > 0 ? "dropped" : "dropped done";
+  if (isDropped(flight)) return "dropped done";
   if (!isUnfinished(last)) return "done";
   if (risks.length > 0) return riskClass(risks[0], flight);
   if (isOnPad(last)) return "done";
@@ -101,6 +101,7 @@ function bandsOf(flights, drafts) {
  * @property {Effect[][]} drafts
  * @property {Map<Flight, Risk[]>} risks of each flight in the range
  * @property {Set<Flight>} marked
+ * @property {Set<Flight>} unsettled their setbacks still need the dispatcher
  * @property {(flight: Flight) => boolean} isUrgent
  * @property {(aircraft: string) => Child} headShape
  * @property {boolean} mayBook
@@ -113,7 +114,8 @@ function bandsOf(flights, drafts) {
  * @returns {Track[]}
  */
 export function tracksOf(range, scene) {
-  const {fleet, flights, drafts, risks, marked, mayBook, isStale} = scene;
+  const {fleet, flights, drafts, risks, marked, unsettled, mayBook, isStale} =
+    scene;
   // A flight before the axis can still hold its pad.
   const own = groupBy(
     flights.filter(
@@ -131,6 +133,7 @@ export function tracksOf(range, scene) {
   /** @param {Flight} flight */
   const shownBar = (flight) => ({
     ...barOf(flight, risks.get(flight).filter(needsAttention), mayBook),
+    ...(isDropped(flight) && unsettled.has(flight) && {mood: "dropped"}),
     ...(isStale && {state: unknown, card: unknown, mood: "stale"}),
     ...(scene.isUrgent(flight) && {mood: "bad"}),
     isMarked: marked.has(flight),
