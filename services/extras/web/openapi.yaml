@@ -295,7 +295,7 @@ paths:
                       emergency:
                         type: object
                         nullable: true
-                        description: "another aircraft has an emergency in the landing's pad group, or stands on its pad after an unplanned landing; null: there is none, or the landing is due more than an hour after that aircraft's window"
+                        description: "another aircraft has an emergency in the landing's pad group that is cleared or has priority, or stands on its pad after an unplanned landing; null: there is none, or the landing is due more than an hour after that aircraft's window"
                         required: [pad, landed, overlaps]
                         properties:
                           pad: {type: string, description: name of the pad where this flight is to land}

@@ -4,6 +4,7 @@
 #include "contract/booking/flight.h"
 #include "contract/booking/landing.h"
 #include "contract/booking/reservation.h"
+#include "contract/emergency_priority.h"
 #include "contract/rule_changes.h"
 #include "contract/state/lock.h"
 #include "contract/state/pad.h"
@@ -110,6 +111,14 @@ static bool has_priority(
 	       (self->seen && !pad_is_stopped(pad) &&
 		       pad_is_open_for(
 			       state, self, state->time, state->time + 1));
+}
+
+bool emergency_has_priority(const struct state *state, const struct id *id)
+{
+	uint32_t index = reservation_find(state, id);
+
+	return index != TABLE_NONE &&
+	       has_priority(state, reservation_at(state, index));
 }
 
 bool emergency_goes_first(const struct state *state,

@@ -74,6 +74,10 @@ bool port_has_key(const struct state *state, size_t port, const struct key *key,
  * reservation is not live. */
 bool flight_landing_ports(const struct state *state,
 	const struct id *reservation, struct readiness *out);
+/* Write the landing to which those ports belong. False: the reservation is not
+ * live, or its flight has no landing. */
+bool flight_landing_record(const struct state *state,
+	const struct id *reservation, struct record_reservation *out);
 /* Return the aircraft of a live reservation. It borrows from the state. */
 struct view flight_aircraft(
 	const struct state *state, const struct id *reservation);

@@ -39,6 +39,30 @@ static bool has_usable_alternate(
 		       landing->start, landing->end);
 }
 
+/* Return the landing of a live reservation's flight, or TABLE_NONE. */
+static uint32_t landing_of(const struct state *state, uint32_t index)
+{
+	const struct reservation *self = reservation_at(state, index);
+
+	if (self->movement == MOVEMENT_ARRIVAL ||
+		(self->flags & FLAG_AIRBORNE) != 0)
+		return index;
+	return flight_destination(state, self);
+}
+
+bool flight_landing_record(const struct state *state,
+	const struct id *reservation, struct record_reservation *out)
+{
+	uint32_t index = reservation_find(state, reservation);
+
+	if (index != TABLE_NONE)
+		index = landing_of(state, index);
+	if (index == TABLE_NONE)
+		return false;
+	record_of_reservation(state, reservation_at(state, index), out);
+	return true;
+}
+
 bool flight_landing_ports(const struct state *state,
 	const struct id *reservation, struct readiness *out)
 {
@@ -49,10 +73,7 @@ bool flight_landing_ports(const struct state *state,
 	if (index == TABLE_NONE)
 		return false;
 
-	const struct reservation *self = reservation_at(state, index);
-	if (self->movement != MOVEMENT_ARRIVAL &&
-		(self->flags & FLAG_AIRBORNE) == 0)
-		index = flight_destination(state, self);
+	index = landing_of(state, index);
 	if (index == TABLE_NONE)
 		return true;
 

@@ -1,11 +1,11 @@
 /* web/model/emergency_ahead.c -- see emergency_ahead.h. */
 #include "emergency_ahead.h"
 
-#include <perch/tx.h>
-
 #include "base/check.h"
 #include "contract/contract.h"
+#include "contract/emergency_priority.h"
 #include "contract/flags.h"
+#include "contract/readiness/lease_book.h"
 
 /* The other aircraft may stay on the pad after its window. So a landing that is
  * due within this time after that window gets the warning, too. */
@@ -14,35 +14,6 @@ enum { STAY_MS = 60 * 60 * 1000 };
 static bool has_flag(const struct record_reservation *record, unsigned flag)
 {
 	return (record->flags & flag) != 0;
-}
-
-/* A take-off without a `pair` flies to its aircraft's next landing. */
-static bool find_landing(const struct state *state, const struct id *id,
-	struct record_reservation *out)
-{
-	struct record_reservation leg, next;
-	bool is_found = false;
-
-	if (!state_reservation(state, id, &leg))
-		return false;
-	if (leg.movement == PERCH_ARRIVAL || has_flag(&leg, RECORD_AIRBORNE)) {
-		*out = leg;
-		return true;
-	}
-	if (leg.pair.size > 0)
-		return state_reservation(
-			state, (const struct id *)leg.pair.data, out);
-
-	for (uint64_t cursor = 0; state_aircraft_booking_next(
-		     state, leg.aircraft, &cursor, &next);) {
-		if (next.start > leg.start &&
-			key_equal(&next.operator_key, &leg.operator_key) &&
-			(!is_found || next.start < out->start)) {
-			*out = next;
-			is_found = true;
-		}
-	}
-	return is_found && out->movement != PERCH_DEPARTURE;
 }
 
 static size_t pad_index(const struct record_port *port, struct view name)
@@ -56,7 +27,7 @@ static size_t pad_index(const struct record_port *port, struct view name)
 }
 
 /* `other` is in the pad group of `landing`. */
-static bool is_in_way(const struct record_port *port,
+static bool is_in_way(const struct state *state,
 	const struct record_reservation *other,
 	const struct record_reservation *landing)
 {
@@ -74,10 +45,9 @@ static bool is_in_way(const struct record_port *port,
 	if (other->state == RESERVATION_CLEARED)
 		return true;
 
-	/* An emergency that waits does not go before another emergency, and
-	 * nobody waits for it while its pad is stopped. */
-	return !has_flag(landing, RECORD_EMERGENCY) &&
-	       port->pads[pad_index(port, other->pad)].stops_count == 0;
+	/* Of two waiting emergencies with priority, neither goes first. */
+	return emergency_has_priority(state, &other->id) &&
+	       !emergency_has_priority(state, &landing->id);
 }
 
 bool emergency_ahead_find(const struct state *state, const struct id *leg,
@@ -87,7 +57,7 @@ bool emergency_ahead_find(const struct state *state, const struct id *leg,
 	struct record_port port;
 	size_t at;
 
-	if (!find_landing(state, leg, &landing))
+	if (!flight_landing_record(state, leg, &landing))
 		return false;
 	CHECK(state_port_find(state, landing.port, &at));
 	state_port_at(state, at, &port);
@@ -100,7 +70,7 @@ bool emergency_ahead_find(const struct state *state, const struct id *leg,
 	for (uint64_t cursor = 0;
 		state_group_next(state, at, pad, 0, &cursor, &other) &&
 		(time_ms)other.start <= begun;) {
-		if (!is_in_way(&port, &other, &landing))
+		if (!is_in_way(state, &other, &landing))
 			continue;
 		has_landed |= has_flag(&other, RECORD_ON_PAD) &&
 			      view_equal(other.pad, landing.pad);
