@@ -74,8 +74,8 @@ export const endOps = ({id, legs}, version) => [
 
 /**
  * True if the pilot's view shows a late transaction. It must be a pilot's action for
- * this flight, whose outcome the rows do not show: it is open, or it has failed and the
- * flight has not changed since. The verdict explains a request that has failed.
+ * this flight, whose outcome the rows do not show: it is open, or it has failed. A failure
+ * stays until the pilot closes it. The verdict explains a request that has failed.
  * @param {Entry} entry
  * @param {Pick<Situation, "id" | "legs">} situation
  * @returns {boolean}
@@ -90,11 +90,7 @@ export function concernsPilot(entry, {id, legs}) {
     );
 
   if (isOpen(entry)) return has([...URGENT, "request_clearance"]);
-  return (
-    entry.state !== "granted" &&
-    has(URGENT) &&
-    !legs.some(({change}) => change?.time > entry.at + entry.skew)
-  );
+  return entry.state !== "granted" && has(URGENT);
 }
 
 // ---- words ----
