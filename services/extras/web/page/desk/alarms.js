@@ -2,7 +2,8 @@
 // operator's rows, as are the board's lists; setbacks.js decides for both. The browser
 // stores only which setbacks the user has dismissed.
 //
-// The board and the pilot's view show their own setbacks, so flights.css hides the alarm there.
+// The board and a pilot's open flight show their own setbacks, so flights.css hides the
+// alarm there.
 import {classes, el, fill} from "../common/dom.js";
 import {watchNames} from "../common/names.js";
 import {number, say} from "../common/words.js";
@@ -27,16 +28,16 @@ import {signal} from "./signals.js";
 /** @import {Flight} from "./flight_list.js" */
 /** @import {Desk} from "./main.js" */
 
-const isPilotShown = () =>
-  Boolean(document.querySelector("#view-pilot:not([hidden])"));
+const isFlightOpen = () =>
+  Boolean(document.querySelector("#view-pilot:not([hidden]) #verdict"));
 
 /**
- * The pilot hears no setback of another flight. In the air, the pilot's view has its
- * own signal.
+ * While a flight is open, its pilot hears no setback of another flight. In the air,
+ * the pilot's view has its own signal.
  * @param {Flight} flight
  */
 const isAudible = (flight) =>
-  !isPilotShown() ||
+  !isFlightOpen() ||
   (!hitLeg(flight).airborne &&
     flight.legs.some(({reservation}) => location.hash.includes(reservation)));
 
@@ -132,7 +133,7 @@ export function watchSetbacks(desk, drawBoard) {
   }
 
   function reportVanished() {
-    if (list.problem || !list.isComplete || isPilotShown()) return;
+    if (list.problem || !list.isComplete || isFlightOpen()) return;
     for (const flight of vanishedFlights(checked, list.flightOf, desk.now()))
       desk.notify(
         () =>
