@@ -208,7 +208,11 @@ export function createPilot(root, desk) {
       followed?.isMissing() ? null : followed?.answer(),
       listed,
     );
-    const id = halfToFollow(legs, listed, given, visit.chosen);
+    const isAwaited = followed && !followed.answer() && !followed.isMissing();
+    const awaited = isAwaited ? followed.id() : null;
+    const id = halfToFollow(legs, listed, given, visit.chosen, awaited);
+    // An old list must not bring back a chosen half that the flight has left.
+    if (id !== visit.chosen) visit.chosen = null;
     if (legs.some((leg) => leg.reservation === given))
       given = (legs.findLast(isLive) ?? legs.at(-1)).reservation;
 

@@ -46,9 +46,12 @@ export const nextLeg = (legs) =>
  * @param {string} given the flight's last half. The ledger detaches an unreported
  *   take-off from it when the aircraft is known to fly
  * @param {string | null} chosen
+ * @param {string | null} [awaited] the followed half, while its first answer is on its
+ *   way. `legs` are then from the list, which may be too old to justify a turn
  * @returns {string}
  */
-export function halfToFollow(legs, listed, given, chosen) {
+export function halfToFollow(legs, listed, given, chosen, awaited) {
+  if (awaited && !chosen) return awaited;
   if (legs.every((leg) => leg.reservation !== given)) return given;
   const newest = legs.map((leg) => findEnded(listed, leg) ?? leg);
   const choice = newest.find(
