@@ -386,6 +386,8 @@ function findHead(phase, {row, legs, verdict, now, trouble}) {
     return verdict.clearance.movement === 1 ? "take_off" : "land";
   if (phase === "ready" && now < row.start) return "early";
   if (phase === "ready" && verdict.reason === "stopped") return "stopped";
+  if (phase === "no_pad" && trouble && UNSURE.includes(verdict.reason))
+    return "unknown";
   if (phase === "no_pad" && trouble?.reason === "stopped") return "stopped";
   if (phase === "no_pad" && !trouble)
     return now < landingOf({legs}).end ? "irregular" : "overstay";

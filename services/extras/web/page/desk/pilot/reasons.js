@@ -259,6 +259,9 @@ export function whyText({desk, visit, situation, phase: {phase, isUnsure}}) {
 
     const status = verdict.reason === "silent" && visit.places.statusNow(row);
     if (status && Object.hasOwn(IN_USE, status)) return say(IN_USE[status]);
+  } else if (phase === "no_pad" && trouble) {
+    const lastKnown = say("Last known: {0}", troubleText(trouble));
+    return `${lastKnown} ${reasonText(desk, verdict, row)}`;
   }
   return reasonText(desk, verdict, row);
 }
