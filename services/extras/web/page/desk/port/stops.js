@@ -68,6 +68,12 @@ export function createStops(view, overrideButton) {
     redraw();
   }
 
+  // A stop of all pads includes each pad whose own stop has failed.
+  function dropFailedStops() {
+    for (const [pad, {mood, word}] of progress)
+      if (mood === "bad" && word) progress.delete(pad);
+  }
+
   /**
    * Send one transaction. The pad's row shows `waiting` meanwhile, and then the outcome.
    * @param {string} pad
@@ -94,6 +100,7 @@ export function createStops(view, overrideButton) {
       });
       const isGranted = entry.state === "granted";
       desk.pending.settle(entry, isGranted);
+      if (isGranted && isStop && pad === "") dropFailedStops();
       if (isGranted)
         show(pad, {
           mood: "",
@@ -113,7 +120,7 @@ export function createStops(view, overrideButton) {
     const reason = say("keep clear");
     return send(pad, [operation("stop_pad", {port, pad, reason})], {
       waiting: N_(
-        "The stop is not confirmed yet. If this message stays, stop the pad's device by hand.",
+        "The stop is not confirmed yet. If this message stays, stop the pad's device with its own controls.",
       ),
       granted: N_("The stop is confirmed."),
       failed: N_("The pad is not stopped. {0}"),
