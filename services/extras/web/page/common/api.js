@@ -10,6 +10,7 @@
  * @property {string} [code] a word that never changes, like "busy"
  * @property {boolean} [isTranslated] its message follows the reader's language
  * @property {boolean} [isUnanswered] the server has not answered
+ * @property {boolean} [isPermanent] the same request would fail again
  * @property {boolean} [isRefusal] the nodes have refused a transaction
  */
 
@@ -21,6 +22,7 @@ const BUSY_MAX = 10; // how often a busy server is asked again
 const TIMEOUT_MS = 5000; // time until an answer begins
 const SLOW_MS = 60000; // time for the rest of it: a viewer's link may be slow
 const REFUSED = 422; // the status of a transaction that the nodes have refused
+const TEMPORARY = [401, 408, 429, 500, 502, 503, 504]; // statuses that can pass
 
 /** @type {(() => Promise<void>) | null} */
 let getCookie = null; // null in the worker, which leaves that to the tabs
@@ -105,6 +107,7 @@ export async function loadBytes(path, options = {}, timeout = TIMEOUT_MS) {
     const {status, error, text} = answer;
     if (error !== "busy" || tries === BUSY_MAX)
       throw Object.assign(failure(error, text), {
+        isPermanent: !TEMPORARY.includes(status),
         isRefusal: status === REFUSED,
       });
     await wait(AGAIN_MS); // another viewer is first

@@ -58,7 +58,8 @@ export function createLoader(redraw, pauseMs) {
     loadedAt = Date.now();
 
     if (question?.name !== name) plan(0);
-    else if (isOld || answer.error) plan(answer.error ? RETRY_MS : pauseMs);
+    else if (answer.error && !answer.error.isPermanent) plan(RETRY_MS);
+    else if (isOld) plan(pauseMs);
     redraw();
   }
 
