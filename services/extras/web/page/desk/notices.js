@@ -2,15 +2,13 @@
 import {classes, el, fill} from "../common/dom.js";
 import {watchNames} from "../common/names.js";
 import {say} from "../common/words.js";
-import {callShape} from "./call.js";
 /** @import {Text} from "../common/words.js" */
 
 /**
- * @typedef {(text: Text, mood?: "good" | "warn" | "bad",
- *   ports?: string[]) => () => void} Notify
+ * @typedef {(text: Text, mood?: "good" | "warn" | "bad") => void} Notify
  */
 
-/** @typedef {{key: number, text: Text, mood: string, ports: string[]}} Notice */
+/** @typedef {{key: number, text: Text, mood: string}} Notice */
 
 const NOTICE_MS = 8000;
 const NOTICES_MAX = 4;
@@ -19,10 +17,9 @@ const NOTICES_MAX = 4;
 const isBrief = ({mood}) => mood !== "bad";
 
 /**
- * Return draw() and notify(text, mood, ports).
+ * Return draw() and notify(text, mood).
  * mood: "good" and "warn" go by themselves, and
- * "bad" stays until the user closes it. ports: those
- * that the text says to call. notify() returns a function that closes its notice.
+ * "bad" stays until the user closes it.
  * @param {HTMLElement} root
  * @returns {{notify: Notify, draw: () => void}}
  */
@@ -38,7 +35,7 @@ export function createNotices(root) {
         el(
           "div",
           {key: notice.key, class: classes("message", notice.mood)},
-          el("p", {}, notice.text(), callShape(notice.ports)),
+          el("p", {}, notice.text()),
           el(
             "button",
             {"aria-label": say("Close"), onclick: () => close(notice)},
@@ -56,14 +53,13 @@ export function createNotices(root) {
 
   watchNames(draw);
   /** @type {Notify} */
-  const notify = (text, mood = "good", ports = []) => {
-    const notice = {key: count++, text, mood, ports};
+  const notify = (text, mood = "good") => {
+    const notice = {key: count++, text, mood};
     notices = [...notices.filter((other) => other.text() !== text()), notice];
     if (notices.length > NOTICES_MAX)
       close(notices.find(isBrief) ?? notices[0]);
     if (isBrief(notice)) setTimeout(() => close(notice), NOTICE_MS);
     draw();
-    return () => close(notice);
   };
   return {notify, draw};
 }
