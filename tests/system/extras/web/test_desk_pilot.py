@@ -42,6 +42,7 @@ const element = document.querySelector(arguments[0]);
 const {x, width, bottom} = element.getBoundingClientRect();
 return element.contains(document.elementFromPoint(x + width / 2, bottom - 3));
 """
+HAS_ALARM = "return document.querySelector('#setback > *')?.checkVisibility()"
 # The next transaction stays on its way until deliver() is called.
 DELAY_NEXT = """
 const send = window.fetch;
@@ -197,6 +198,10 @@ PHASES = {
         case("unasked", AIR, trouble=CLOSED, isBarred=True),
         case("locked", {**AIR, "asked": 1}, emergency=AHEAD, trouble=AHEAD, isBarred=True),
     ],
+    "red unknown air no_pad may_on_ground emergency": [
+        case("unheard", AIR, trouble=STOPPED, isBarred=True),
+        case("behind", AIR, emergency=AHEAD, trouble=AHEAD, isBarred=True, mayStart=True),
+    ],
     "red overstay air ask_or_choose - emergency": [
         case("state", LOST),
         case("state", changed(AIR, "contingent", "go_around", end=100)),
@@ -349,9 +354,13 @@ def test_halves(phone):
     choices = [[OFF, LAND], [], "2", "2"], [[gone, AIR], [], "2", "1"], [[AIR], [], "2", "1"]
     assert call(phone, "pilot/halves", "halfToFollow", choices) == ["2", "2", "2"]
 
+    # The landing's first answer is on its way. Only the pilot's choice turns back meanwhile.
+    waits = ([[OFF, LAND], [OFF, LAND], "2", chosen, "2"] for chosen in (None, "1"))
+    assert call(phone, "pilot/halves", "halfToFollow", waits) == ["2", "1"]
+
 
 def test_late_transactions(phone):
-    """The flight's last change was at the time 50."""
+    """The flight's last change, at the time 50, hides no failure."""
     legs = [{"reservation": "01", "change": {"time": 50}}]
     cases = [
         ("declare_emergency", 1, "waiting", 0, True),
@@ -361,7 +370,8 @@ def test_late_transactions(phone):
         ("request_clearance", 1, "lapsed", 60, False),
         ("go_around", 1, "granted", 60, False),
         ("go_around", 1, "refused", 60, True),
-        ("go_around", 1, "refused", 40, False),
+        ("go_around", 1, "refused", 40, True),
+        ("abort_take_off", 1, "lapsed", 40, True),
     ]
     for name, byte, state, at, is_shown in cases:
         ops = [{"name": name, "fields": {"reservation": [byte]}}]
@@ -680,6 +690,18 @@ def only_a_pilot_who_insists_opens_a_pad(phone, landing):
     phone.sees("[data-phase=finished]", "JA02 has landed at kansai, pad A, and has since left")
 
 
+def an_old_warning_is_marked(phone, warning):
+    phone.fault(hold=True, hang="flights/")
+    phone.sees(".red[data-reason=unheard] h2", "Status unknown", 10)
+    phone.shows("unheard", f"Last known: Another aircraft's {warning}. No answer from the server")
+    until(lambda: phone.run(IN_REACH, "[name=emergency]"), 10, "the button needs no scrolling")
+    phone.fault()
+
+
+def emergency_ahead(phone, reservation):
+    return phone.get("flights/" + reservation)["destination"]["emergency"]
+
+
 @pytest.mark.usefixtures("joined")
 def test_an_emergency_takes_the_pad(phone):
     """The test is the controller. All flights are bound for kansai, pad C."""
@@ -692,12 +714,15 @@ def test_an_emergency_takes_the_pad(phone):
     bobs = bob.reserve("naha", "A", 600, 900, "JA22", 2).hex()
     assert phone.request("bob", bobs) == "granted"
     phone.do("bob", "op_declare_emergency", bobs, port="kansai", pad="C")
+    waiting = phone.row(bobs, emergency=True)
+    assert emergency_ahead(phone, landing) is None, "no port has seen that aircraft take off"
+    emergency = phone.clear(waiting)
     phone.sees(".red[data-phase=no_pad]", warning)
     phone.has('.steps [data-place="kansai/B"][data-status=free]')
-    emergency = phone.clear(phone.row(bobs, emergency=True))
     phone.sees('[data-place="kansai/C"][data-status=locked]', "another aircraft may be moving")
     assert "from" not in phone.read('[data-place="kansai/C"]')[0], "that time would move"
     shot(phone, "emergency-ahead")
+    an_old_warning_is_marked(phone, warning)
 
     # This landing is due after the emergency's window, but the other aircraft may stay.
     later, last = open_flight(phone, "JA23", ("naha", "A", 2, 90), ("kansai", "C", 1500, 1800))
@@ -715,9 +740,8 @@ def test_an_emergency_takes_the_pad(phone):
     slots = ("naha", "A", 200, 300, "JA24", 1), ("kansai", "C", 2400, 2700, "JA24", 2)
     single = [alice.reserve(*slot).hex() for slot in slots]
     phone.row(single[1])
-    found = phone.get("flights/" + single[0])["destination"]["emergency"]
-    assert found == {"pad": "C", "landed": False, "overlaps": False}
-    assert phone.get("flights/" + bobs)["destination"]["emergency"] is None, "it is its own"
+    assert emergency_ahead(phone, single[0]) == {"pad": "C", "landed": False, "overlaps": False}
+    assert emergency_ahead(phone, bobs) is None, "it is its own"
     for slot in single:
         phone.do("alice", "op_cancel", slot)
 
@@ -727,6 +751,13 @@ def test_an_emergency_takes_the_pad(phone):
     phone.sees(".red[data-phase=no_pad]", "has made an unplanned landing at kansai, pad C")
     phone.cluster.wallet("kansai", "vacated --port kansai --pad C")
     phone.has(".blue[data-phase=flying]")
+
+    # A port has seen JA21 take off, so its emergency has priority before it is cleared.
+    behind = bob.reserve("kansai", "C", 700, 800, "JA25", 2).hex()
+    phone.do("alice", "op_declare_emergency", landing)
+    phone.row(landing, emergency=True)
+    assert emergency_ahead(phone, behind) == {"pad": "C", "landed": False, "overlaps": True}
+    phone.do("bob", "op_cancel", behind)
     assert alice.end_flight(bytes.fromhex(landing)) == "granted"
 
 
@@ -798,3 +829,16 @@ def test_the_list_says_that_it_has_more_flights(phone):
     phone.press("#more-flights button")
     phone.sees(".choices", "JA70")
     assert not phone.read("#more-flights")
+
+    # A revoked flight leaves the list, so the alarm must show it. An open flight hides the alarm.
+    closure = {"port": "haneda", "pad": "", "until": now_ms() + 85000 * 1000, "reason": "ice"}
+    phone.signers["alice"].reserve("haneda", "B", 7200, 7500, "JA49", 1)
+    phone.sees(".choices", "JA49")
+    assert phone.signers["haneda"].do("op_close_pad", **closure)[0] == "granted"
+    until(lambda: "JA49" not in phone.read(".choices")[0], 20, "the flight leaves the list")
+    until(lambda: phone.run(HAS_ALARM), 20, "the alarm is visible")
+    shot(phone, "list-alarm")
+    phone.run("scrollTo(0, 0)")
+    phone.press(".choices a", 5)
+    phone.has("#verdict")
+    assert phone.run(HAS_ALARM) is False
