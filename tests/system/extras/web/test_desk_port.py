@@ -604,7 +604,7 @@ def test_a_plan_without_a_currency_is_edited(cluster, web, desk):
     desk.look()
 
     desk.enter("[name=from]", date_of(3) + "T00:00")
-    desk.sees(".namesakes", "A later start does not postpone the planned setting")
+    desk.sees(".namesakes", "a later start time does not postpone the planned setting")
     sign(desk, "123,456")
     desk.sees("#port-set", "The price is set")
     until(

@@ -191,8 +191,8 @@ function sourceShape(party, flight, list) {
           {},
           say(
             "The server lists this flight, but has no block that proves its time " +
-              "and pad. That is usual after a waiting list, a diversion, an early " +
-              "start or a new key, and for old blocks.",
+              "and pad. This is normal after a booking from a waiting list, a " +
+              "diversion, an early start or a key replacement, and for old blocks.",
           ),
         ),
       names.length > 0 &&

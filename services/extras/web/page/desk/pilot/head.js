@@ -71,7 +71,9 @@ const STEPS = {
   slot: N_("Ask for the clearance when you are ready."),
   waiting: N_("Wait for green."),
   call_first: N_("Call {0} before you take off, or move the landing."),
-  abort_or_call: N_("Abort the take-off, unless {0} can take your landing."),
+  abort_or_call: N_(
+    "Abort the take-off, unless you have confirmed that you can land at {0}.",
+  ),
   call_or_divert: N_("Call {0}, or divert."),
   ask_again: N_("Ask again when you are ready."),
   take_off: N_("Take off now. Time left:"),

@@ -458,7 +458,7 @@ export function createPolicy(view) {
       ...(isPutOff
         ? [
             say(
-              "A later start does not postpone the planned setting that you are editing. That setting still applies until the new start.",
+              "Choosing a later start time does not postpone the planned setting that you are editing. The original setting still applies from its planned start until the new start time.",
             ),
           ]
         : []),
