@@ -32,6 +32,20 @@ size_t voters_weight(const struct perch *client, int node)
 				  &client->signers, &client->conns[node].key);
 }
 
+void voters_filter_signatures(
+	const struct perch *client, struct certified *certified)
+{
+	size_t kept = 0;
+
+	for (size_t i = 0; i < certified->signatures_count; i++) {
+		struct commit_signature each = certified->signatures[i];
+
+		if (signers_weight(&client->signers, &each.signer) > 0)
+			certified->signatures[kept++] = each;
+	}
+	certified->signatures_count = kept;
+}
+
 bool voters_take(struct voters_round *round, const struct perch_event *event)
 {
 	for (size_t i = 0; i < round->open; i++) {

@@ -25,6 +25,12 @@ struct voters_quorum {
 struct voters_quorum voters_quorum(const struct perch *client);
 /* Return the weight of the node with this index; 0: it is no voter. */
 size_t voters_weight(const struct perch *client, int node);
+/* Remove the signatures that do not count for a quorum. A client verifies each
+ * block against the current voters, also an old block. So the remaining signers
+ * of a verified block are a quorum, and a former voter is not among them. */
+struct certified;
+void voters_filter_signatures(
+	const struct perch *client, struct certified *certified);
 /* True if the event ends one of the round's requests. */
 bool voters_take(struct voters_round *round, const struct perch_event *event);
 /* Call this after a quorum's answers: the others then get only a moment. */

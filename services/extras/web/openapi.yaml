@@ -2001,7 +2001,7 @@ components:
           properties:
             signers:
               type: array
-              description: the nodes in the certificate that perch-web has verified. They are a quorum; further nodes may have signed the block
+              description: the current voters in the certificate that perch-web has verified. They are a quorum; other nodes, such as former voters, may also have signed the block
               items:
                 type: object
                 required: [key, name]

@@ -10,6 +10,7 @@
 
 #include "unit/fixtures/certificate_builder.h"
 #include "client/host.h"
+#include "client/voters.h"
 
 static struct fake_chain other; /* has other blocks than net.chain */
 
@@ -191,6 +192,22 @@ TEST(a_known_block_with_other_signatures)
 		assert_int_equal(net.event.node, node);
 		net.nodes[0].lie = FAKE_SIGNATURE;
 	}
+}
+
+/* A node can add the valid signature of any key to a certificate. */
+TEST(a_signer_that_is_no_voter)
+{
+	struct certified certified = {.signatures_count = 3};
+
+	certified.signatures[0].signer = fake_pair(1).key;
+	certified.signatures[1].signer = fake_pair(99).key;
+	certified.signatures[2].signer = fake_pair(2).key;
+	struct key last = certified.signatures[2].signer;
+	open_connected();
+
+	voters_filter_signatures(net.client, &certified);
+	assert_int_equal(certified.signatures_count, 2);
+	assert_true(key_equal(&certified.signatures[1].signer, &last));
 }
 
 static struct view certificate_of_tip(const struct fake_chain *chain)

@@ -6,6 +6,7 @@
 #include "base/check.h"
 #include "client/convert.h"
 #include "client/host.h"
+#include "client/voters.h"
 #include "clock/clock.h"
 #include "gen/table.h"
 #include "gen/vote.h"
@@ -175,14 +176,16 @@ static void refuse_nodes_down(struct http_request *request)
 
 /* ---- a block ---- */
 
-static void put_signers(
-	struct json *json, const struct web *web, struct perch_bytes bytes)
+static void put_signers(struct json *json, const struct web *web,
+	const struct perch *client, struct perch_bytes bytes)
 {
 	struct certified certified;
 	enum err err =
 		certified_decode(&certified, view_of(bytes.data, bytes.size));
 
 	CHECK(err == ERR_OK); /* libperch has verified it */
+	voters_filter_signatures(client, &certified);
+
 	json_array(json, "signers");
 	for (size_t i = 0; i < certified.signatures_count; i++) {
 		char room[PERCH_NAME_MAX + 1];
@@ -213,11 +216,11 @@ static void take_block(
 		return;
 	}
 
-	struct perch_block block =
-		perch_certified_block(lookup_of(request)->client);
+	struct perch *client = lookup_of(request)->client;
+	struct perch_block block = perch_certified_block(client);
 	struct json *json = json_start();
 	events_describe_block(json, web_of(request), &block, NULL);
-	put_signers(json, web_of(request), *event->certified);
+	put_signers(json, web_of(request), client, *event->certified);
 	web_answer(request, json);
 }
 
