@@ -21,6 +21,7 @@ const AGAIN_MS = 1000;
 const BUSY_MAX = 10; // how often a busy server is asked again
 const TIMEOUT_MS = 5000; // time until an answer begins
 const SLOW_MS = 60000; // time for the rest of it: a viewer's link may be slow
+const SEARCH_MAX = 64; // characters of up to 4 bytes; the server takes 256 bytes
 const REFUSED = 422; // the status of a transaction that the nodes have refused
 const TEMPORARY = [401, 408, 429, 500, 502, 503, 504]; // statuses that can pass
 
@@ -161,6 +162,13 @@ export const post = (path, body, timeout) =>
     },
     timeout,
   );
+
+/**
+ * Shorten a typed text to what the server's search for ports accepts.
+ * @param {string} text
+ * @returns {string}
+ */
+export const cutSearch = (text) => [...text].slice(0, SEARCH_MAX).join("");
 
 /** @returns {Promise<Answer<"refusals">>} */
 export const loadRefusals = () => get("refusals");

@@ -1,4 +1,5 @@
 // The search for ports. A network whose ports are all shown has none.
+import {cutSearch} from "./api.js";
 import {set} from "./dom.js";
 import {PORTS_SHOWN, isLarge} from "./view.js";
 import {N_, number, say} from "./words.js";
@@ -43,7 +44,7 @@ export function createSearch(root, look, input = root.querySelector("input")) {
   const output = root.querySelector("output");
   const [back, forward] = root.querySelectorAll("button");
 
-  input.oninput = () => look({search: input.value.trim()});
+  input.oninput = () => look({search: cutSearch(input.value.trim())});
 
   /**
    * A disabled button would lose the focus.

@@ -1,6 +1,6 @@
 // The page: takes the server's events, and draws the pictures of the moment
 // that the time line shows.
-import {loadRefusals, setSignIn} from "../common/api.js";
+import {cutSearch, loadRefusals, setSignIn} from "../common/api.js";
 import {createChain, describeChain} from "./chain.js";
 import {drawTotals, meaning} from "./compare.js";
 import {allowDemo, commands, deskAddress, isDemo, onDemo, run} from "./demo.js";
@@ -177,7 +177,7 @@ function filterPorts(wanted) {
  * @param {Place} place
  */
 function followPlace({q, port}) {
-  if (port) filterPorts({search: port});
+  if (port) filterPorts({search: cutSearch(port)});
   else if (!q && live.view.found === 0) filterPorts({});
 }
 

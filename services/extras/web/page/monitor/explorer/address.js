@@ -61,6 +61,20 @@ export function placeOf(query) {
 }
 
 /**
+ * Return the place of a text in the search field, or null. A pasted URL can
+ * contain the demo's token, which must not become a part of an address.
+ * @param {string} text
+ * @returns {Place | null}
+ */
+export function placeOfText(text) {
+  const address = /https?:\/\/\S+/i.exec(text)?.[0];
+  if (!address) return text.trim() ? {q: text.trim()} : null;
+
+  const url = URL.parse(address);
+  return url && (placeOf(url.search) ?? {q: url.origin});
+}
+
+/**
  * Describe a link. explorer.js follows it without loading the page again.
  * @param {Place} place
  * @param {...Child} content

@@ -5,9 +5,9 @@ import {el, fill} from "../../common/dom.js";
 import {say} from "../../common/words.js";
 import {homeAddress, tabState} from "../demo.js";
 import {open} from "../sheet.js";
-import {addressOf, placeOf} from "./address.js";
+import {addressOf, placeOf, placeOfText} from "./address.js";
 import {parseQuery} from "./query.js";
-import {failureText, loadView, titleOf} from "./views.js";
+import {loadView, titleOf} from "./views.js";
 /** @import {NetworkState} from "../../common/model.js" */
 /** @import {Refusals} from "../sheet.js" */
 /** @import {Place} from "./address.js" */
@@ -64,10 +64,7 @@ export function createExplorer(form, state, refusals, onPlace) {
     // A later preview would replace the whole view by a part of it.
     let preview = showView;
     for (let ms = FIRST_MS; isShown(); ms = Math.min(2 * ms, AGAIN_MS)) {
-      /** @type {View} */
-      const view = await loadView(place, {state, refusals, preview}).catch(
-        (error) => ({message: () => failureText(error), canChange: true}),
-      );
+      const view = await loadView(place, {state, refusals, preview});
       preview = () => {};
 
       if (view.redirect && isShown()) {
@@ -94,9 +91,9 @@ export function createExplorer(form, state, refusals, onPlace) {
   }
 
   function submit() {
-    const q = input.value.trim();
+    const place = placeOfText(input.value);
     input.select(); // the next paste replaces the text
-    if (q) go({q});
+    if (place) go(place);
   }
 
   form.onsubmit = (event) => {

@@ -4,9 +4,11 @@ import {short} from "../../common/model.js";
 import {fullName} from "../../common/names.js";
 import {number, say} from "../../common/words.js";
 import {chainsOf, matchesOnPage, parseQuery} from "./query.js";
+/** @import {Block} from "#openapi" */
 /** @import {Answer} from "../../common/answers.d.ts" */
 /** @import {Failure} from "../../common/api.js" */
 /** @import {NetworkState} from "../../common/model.js" */
+/** @import {Place} from "./address.js" */
 /** @import {Match} from "./query.js" */
 
 /**
@@ -17,7 +19,13 @@ import {chainsOf, matchesOnPage, parseQuery} from "./query.js";
  * @property {Failure[]} failures
  * @property {number[]} pending heights of matching transactions that are not
  *   final; 0: in no block
- * @property {boolean} hasGaps older blocks were not searched
+ * @property {boolean} hasGaps older blocks were not searched, or a verified
+ *   block contradicts a node's report
+ */
+
+/**
+ * Gets the first matching transaction, if the search continues after it.
+ * @typedef {(block: Block, place: Place) => void} OnEarlyMatch
  */
 
 const TIMEOUT_MS = 15000; // the server waits 5 s for each node that it asks
@@ -109,52 +117,62 @@ export async function loadAircraftLog(id) {
 // ---- the search ----
 
 /**
- * Return the heights that a node reports for a hash or a transaction's id.
+ * Yield the heights that a node reports for a hash or a transaction's id, each
+ * with its verified block, or with null if that block is not final.
  * @param {Findings} found
  * @param {string} id
  * @param {string} [chain]
  */
-async function locate(found, id, chain) {
+async function* locate(found, id, chain) {
   /** @type {Set<number>} */
   const heights = new Set();
-  for (let turns = 0, next = 0; turns === 0 || next > 0; turns++) {
-    if (turns === TURNS_MAX) {
-      found.hasGaps = true;
-      break;
-    }
+  const hasReservation = () => found.matches.some((m) => m.place.reservation);
+
+  for (let turns = 0, next = 0; turns < TURNS_MAX; turns++) {
     const query = {next, ...(chain && {chain})};
     const part = await get(`locate/${id}`, query, TIMEOUT_MS);
-    part.heights.forEach((height) => heights.add(height));
     found.hasGaps ||= part.since !== 1;
     ({next} = part);
+
+    for (const height of part.heights) {
+      if (heights.has(height) || heights.size === HEIGHTS_MAX) continue;
+      heights.add(height);
+      const block = height > 0 ? await loadBlock(height, chain) : null;
+      yield {height, block, isLastTurn: next === 0};
+    }
+    if (next === 0 || hasReservation()) return;
   }
-  return [...heights].slice(0, HEIGHTS_MAX);
+  found.hasGaps = true;
 }
 
 /**
- * Only the verified block confirms a node's report.
+ * Only the verified block confirms a node's report. The search continues after
+ * a match, because any party can use the id of another party's transaction.
  * @param {Findings} found
  * @param {string} id
- * @param {string} [chain]
+ * @param {string} chain
+ * @param {OnEarlyMatch} [onEarlyMatch]
  */
-async function findTransaction(found, id, chain) {
-  for (const height of await locate(found, id, chain)) {
-    const block = height > 0 && (await loadBlock(height, chain));
-    const signers = (block ? block.transactions : [])
+async function findTransaction(found, id, chain, onEarlyMatch) {
+  for await (const {height, block, isLastTurn} of locate(found, id, chain)) {
+    const signers = (block?.transactions ?? [])
       .filter((tx) => tx.id === id)
       .map((tx) => tx.operator ?? short(tx.wallet));
+    const place = {block: height, chain, tx: id};
+    const label = () =>
+      say(
+        "Transaction of {0} in block {1}",
+        signers.join(", "),
+        number(height),
+      );
 
     if (!block) found.pending.push(height);
-    else if (signers.length > 0)
-      found.matches.push({
-        place: {block: height, chain, tx: id},
-        label: () =>
-          say(
-            "Transaction of {0} in block {1}",
-            signers.join(", "),
-            number(height),
-          ),
-      });
+    else if (signers.length === 0) found.hasGaps = true;
+    else {
+      found.matches.push({place, label});
+      if (!isLastTurn && found.matches.length === 1)
+        onEarlyMatch?.(block, place);
+    }
   }
 }
 
@@ -164,12 +182,13 @@ async function findTransaction(found, id, chain) {
  * @param {string} [chain]
  */
 async function findHash(found, hash, chain) {
-  for (const height of await locate(found, hash, chain)) {
-    if ((await loadBlock(height, chain))?.hash === hash)
+  for await (const {height, block} of locate(found, hash, chain)) {
+    if (block?.hash === hash)
       found.matches.push({
         place: {block: height, chain},
         label: () => say("Block {0}", number(height)),
       });
+    else if (block) found.hasGaps = true;
   }
 }
 
@@ -226,9 +245,10 @@ async function findAircraft(found, name) {
 /**
  * @param {NetworkState} state
  * @param {string} text
+ * @param {OnEarlyMatch} [onEarlyMatch]
  * @returns {Promise<Findings>}
  */
-export async function search(state, text) {
+export async function search(state, text, onEarlyMatch) {
   const {id, hash, height, prefix, name} = parseQuery(text);
   const trees = chainsOf(state);
   const chains = trees.map((tree, i) => (i > 0 ? tree.network.chain : ""));
@@ -254,7 +274,8 @@ export async function search(state, text) {
   );
   await Promise.race([evaluated, wait(PATIENCE_MS)]);
 
-  if (id) await inChains((chain) => findTransaction(found, id, chain));
+  if (id)
+    await inChains((chain) => findTransaction(found, id, chain, onEarlyMatch));
   if (hash) await inChains((chain) => findHash(found, hash, chain));
   if (name) await attempt(findPorts(found, name));
 

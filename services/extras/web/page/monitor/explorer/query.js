@@ -1,5 +1,6 @@
 // What a text in the search field can mean. People paste whole lines of the
 // wallet's output, and type numbers as the page prints them.
+import {cutSearch} from "../../common/api.js";
 import {otherChain, short} from "../../common/model.js";
 import {number, say} from "../../common/words.js";
 /** @import {NetworkState} from "../../common/model.js" */
@@ -54,7 +55,8 @@ export function parseQuery(typed) {
   const [, prefix, dots] = PREFIX.exec(text) ?? [];
   if (digits) query.height = Number(digits.replace(/\D/g, ""));
   if (prefix) query.prefix = prefix;
-  if (!dots && (!digits || /^[\da-z]+$/.test(text))) query.name = name;
+  if (!dots && (!digits || /^[\da-z]+$/.test(text)))
+    query.name = cutSearch(name);
   return query;
 }
 

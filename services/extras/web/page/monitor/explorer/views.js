@@ -1,6 +1,6 @@
 // What the explorer shows of each place. A view loads its data, and describes
 // it with functions, because names and the language can change afterwards.
-import {get, loadPort} from "../../common/api.js";
+import {get, loadPort, wait} from "../../common/api.js";
 import {unverifiedShape} from "../../common/details.js";
 import {el} from "../../common/dom.js";
 import {short} from "../../common/model.js";
@@ -38,7 +38,7 @@ import {
   settle,
 } from "./lookup.js";
 import {chainsOf, parseQuery} from "./query.js";
-/** @import {Block, Reservation, SignedBlock} from "#openapi" */
+/** @import {AsOf, Block, Reservation, SignedBlock} from "#openapi" */
 /** @import {Answer} from "../../common/answers.d.ts" */
 /** @import {Failure} from "../../common/api.js" */
 /** @import {Child} from "../../common/dom.js" */
@@ -46,6 +46,7 @@ import {chainsOf, parseQuery} from "./query.js";
 /** @import {Text} from "../../common/words.js" */
 /** @import {Refusals} from "../sheet.js" */
 /** @import {Place} from "./address.js" */
+/** @import {OnEarlyMatch} from "./lookup.js" */
 
 /**
  * @typedef {object} View
@@ -68,6 +69,7 @@ import {chainsOf, parseQuery} from "./query.js";
 
 const HISTORIES_MAX = 2; // below a transaction: both halves of a flight
 const ROWS_MAX = 100;
+const REPEATS_MS = [250, 500]; // pauses before a search without a match is repeated
 
 const ENDED = {
   none: N_("unknown"),
@@ -94,11 +96,23 @@ const FAILURES = {
   ),
 };
 
+// A repeated request would get the same error.
+const PERMANENT = [
+  "no_evaluator",
+  "no_chain",
+  "parameter",
+  "encoding",
+  "deleted",
+];
+
+/** @param {Failure} [error] */
+const isPermanent = (error) => PERMANENT.includes(error?.code);
+
 /**
  * @param {Failure} error
  * @returns {string}
  */
-export function failureText(error) {
+function failureText(error) {
   if (Object.hasOwn(FAILURES, error.code)) return sayWord(FAILURES, error.code);
   return !error.isUnanswered && ["timeout", "unreachable"].includes(error.code)
     ? say("The nodes or the evaluator do not respond. This page keeps trying.")
@@ -124,6 +138,15 @@ const slotText = (r) =>
 
 /** @param {number} time */
 const moment = (time) => date(time).replace(clock(time), clock(time, true));
+
+/** @param {AsOf} [asOf] */
+const staleShape = (asOf) =>
+  asOf?.stale &&
+  el(
+    "p",
+    {class: "problem"},
+    `${say("Status unknown.")} ${say("Stale: last data at {0}", moment(asOf.time))}`,
+  );
 
 /** @param {string} id */
 const idShape = (id) => el("span", {class: "id"}, id);
@@ -177,6 +200,12 @@ const gapNotes = (list) => [
 ];
 
 // ---- reservations ----
+
+/** @param {LoadedHistory} loaded */
+function canGrow({value, error}) {
+  const last = value?.changes.at(-1);
+  return last ? !hasEnded(last) : !isPermanent(error);
+}
 
 /**
  * @param {NetworkState} state
@@ -259,6 +288,24 @@ const reservationFacts = (r, status) =>
   ]);
 
 /**
+ * @param {Reservation} r
+ * @param {AsOf} [asOf] none: only the evaluator has the reservation
+ */
+function statusShape(r, asOf) {
+  const state = el("b", {}, stateOf(r));
+  // The server has no such live reservation, but the history has no end yet.
+  if (!asOf) return hasEnded(r) ? [state, unverifiedShape()] : say("unknown");
+
+  const height = number(asOf.height);
+  return asOf.stale && !hasEnded(r)
+    ? [
+        say("unknown"),
+        note(say("last verified state: {0}, in block {1}", stateOf(r), height)),
+      ]
+    : [state, note(say("verified as of block {0}", height))];
+}
+
+/**
  * The server's own state is verified, so it wins over the evaluator's.
  * @param {Place} place
  * @param {Context} context
@@ -275,24 +322,14 @@ async function reservationView({reservation: id}, {state, preview}) {
   function view(history) {
     const last = history.value?.changes.at(-1);
     const r = verified?.flight ?? last;
-    // The server has no such live reservation, but the history has no end yet.
-    const isUnknown = !verified && !hasEnded(r);
+    const asOf = verified?.as_of;
 
-    const status = () =>
-      verified
-        ? [
-            el("b", {}, stateOf(r)),
-            note(
-              say("verified as of block {0}", number(verified.as_of.height)),
-            ),
-          ]
-        : isUnknown
-          ? say("unknown")
-          : [el("b", {}, stateOf(r)), unverifiedShape()];
     return {
-      canChange: !last || !hasEnded(last),
+      // The server and the evaluator can be at different blocks.
+      canChange: !hasEnded(r) || canGrow(history),
       content: () => [
-        reservationFacts(r, status()),
+        !hasEnded(r) && staleShape(asOf),
+        reservationFacts(r, statusShape(r, asOf)),
         el("h3", {}, say("History"), unverifiedShape()),
         historyShape(state, history),
       ],
@@ -415,10 +452,7 @@ async function transactionView(block, place, {state, refusals, preview}) {
    * @returns {View}
    */
   const view = (histories) => ({
-    canChange: histories.some(({value}) => {
-      const last = value?.changes.at(-1);
-      return !last || !hasEnded(last);
-    }),
+    canChange: histories.some(canGrow),
     content: () => [
       txs.map((tx) => transactionShape(tx, block, place, refusals)),
       ids.map((id, i) => [
@@ -543,14 +577,23 @@ function reportedView(final, place, state) {
   const tree =
     chainsOf(state).find((each) => each.network?.chain === chain) ?? state;
   const blocks = [...tree.blocks.values()].filter(
-    (block) => block.height === height && block.hash.startsWith(short(hash)),
+    (block) =>
+      block.height === height &&
+      block.hash.startsWith(short(hash)) &&
+      !final?.hash.startsWith(block.hash),
   );
 
   return {
     canChange: !final,
     message: () =>
       final
-        ? say("This block was lost: another block is final at its height.")
+        ? blocks.length > 0
+          ? say(
+              "This block was lost: it was reverted, and another block is final at its height.",
+            )
+          : say(
+              "The final block at this height has a different hash. Either the address is wrong, or its block was reverted.",
+            )
         : blocks.length > 0
           ? say(
               "This block is not final, and can still be reverted. Its signers and transactions appear when it is final.",
@@ -570,7 +613,10 @@ function reportedView(final, place, state) {
         facts([
           [
             say("Proof"),
-            [say("none: a node reports this block"), unverifiedShape()],
+            [
+              say("none: this block is only reported by a node"),
+              unverifiedShape(),
+            ],
           ],
           [say("Proposer"), block.by ?? say("unknown")],
           [say("Hash"), idShape(block.hash + "…")],
@@ -614,7 +660,7 @@ async function blockView(place, context) {
       error &&
       (() => `${say("The signers are unavailable.")} ${failureText(error)}`),
     content: () => blockShape(block, place, context),
-    canChange: !value,
+    canChange: !value && !isPermanent(error),
   };
 }
 
@@ -627,7 +673,7 @@ async function blockView(place, context) {
  */
 async function aircraftView({aircraft: id}, {preview}) {
   const asked = settle(loadAircraftLog(id));
-  const {aircraft, operator, reservations} = await loadAircraft(id);
+  const {aircraft, operator, reservations, as_of} = await loadAircraft(id);
   const live = reservations
     .map((r) => ({...r, aircraft: ""}))
     .sort((a, b) => a.start - b.start);
@@ -640,6 +686,7 @@ async function aircraftView({aircraft: id}, {preview}) {
     title: () => say("Aircraft {0}", aircraft),
     canChange: true,
     content: () => [
+      staleShape(as_of),
       facts([[say("Operator"), operatorName(operator)]]),
       slotList(say("Live reservations"), live, say("None.")),
       error && el("p", {class: "problem"}, failureText(error)),
@@ -668,11 +715,12 @@ async function portView({port: name}) {
 
   learn("port", port);
   const query = {port: name, limit: ROWS_MAX + 1};
-  const {reservations} = await get("reservations", query);
+  const {reservations, as_of} = await get("reservations", query);
   return {
     title: () => say("Port {0}", fullName(port)),
     canChange: true,
     content: () => [
+      staleShape(as_of),
       portButton(name),
       slotList(say("Live reservations"), reservations, say("None.")),
     ],
@@ -688,7 +736,7 @@ function notFoundText(text) {
   if (hash) return say("No block has this hash.");
   return prefix
     ? say(
-        "Nothing was found. A short id finds only recent blocks and what this page shows, so paste all 32 digits of an id, or all 64 of a hash.",
+        "Nothing was found. A search for a shortened id covers only recent blocks and the items on this page. Paste all 32 digits of an id, or all 64 digits of a hash.",
       )
     : say(
         "Nothing was found. Enter a reservation id, a transaction id, a block height or hash, a port or an aircraft.",
@@ -696,12 +744,59 @@ function notFoundText(text) {
 }
 
 /**
+ * Search, and show the first matching transaction until the search has ended.
+ * @param {string} text
+ * @param {Context} context
+ */
+async function searchWithPreview(text, context) {
+  let isSearching = true;
+  /** @type {OnEarlyMatch} */
+  function showMatch(block, place) {
+    /** @param {View} view */
+    const preview = (view) =>
+      isSearching &&
+      context.preview({
+        ...view,
+        message: () => say("Searching for other transactions with this id…"),
+      });
+    transactionView(block, place, {...context, preview}).then(preview);
+  }
+
+  const found = await search(context.state, text, showMatch);
+  isSearching = false;
+  return found;
+}
+
+/**
+ * Repeat the search for an id or a hash that is not found, because the node may
+ * lack the newest block. After a temporary failure, the whole view is repeated.
+ * @param {string} text
+ * @param {Context} context
+ */
+async function searchRepeatedly(text, context) {
+  const {id, hash} = parseQuery(text);
+  let found = await searchWithPreview(text, context);
+
+  for (const ms of id || hash ? REPEATS_MS : []) {
+    const {matches, pending, failures} = found;
+    if (matches.length + pending.length > 0 || !failures.every(isPermanent))
+      break;
+    await wait(ms);
+    found = await searchWithPreview(text, context);
+  }
+  return found;
+}
+
+/**
  * @param {Place} place
  * @param {Context} context
  * @returns {Promise<View>}
  */
-async function searchView({q}, {state}) {
-  const {matches, failures, pending, hasGaps} = await search(state, q);
+async function searchView({q}, context) {
+  const {matches, failures, pending, hasGaps} = await searchRepeatedly(
+    q,
+    context,
+  );
   const typed = () => idShape(q);
 
   if (matches.length === 1) return {redirect: matches[0].place};
@@ -734,7 +829,7 @@ async function searchView({q}, {state}) {
     };
   if (failures.length > 0)
     return {
-      canChange: true,
+      canChange: !failures.every(isPermanent),
       content: typed,
       message: () =>
         `${say("Nothing was found, but the search is incomplete.")} ${failureText(failures[0])}`,
@@ -746,7 +841,7 @@ async function searchView({q}, {state}) {
       hasGaps &&
         note(
           say(
-            "Some older blocks were not searched, because the nodes or the evaluator lack them.",
+            "The search may be incomplete: the nodes or the evaluator lack some older blocks, or a node has reported a wrong block.",
           ),
         ),
     ],
@@ -769,14 +864,22 @@ export function titleOf({block, chain, tx, reservation, aircraft, port}) {
   return port ? say("Port {0}", port) : say("Search");
 }
 
+/** @param {Place} place */
+function loaderOf({block, reservation, aircraft, port}) {
+  if (block) return blockView;
+  if (reservation) return reservationView;
+  if (aircraft) return aircraftView;
+  return port ? portView : searchView;
+}
+
 /**
+ * A failure replaces all data of the view, so that no old data stays visible.
  * @param {Place} place
  * @param {Context} context
  * @returns {Promise<View>}
  */
-export function loadView(place, context) {
-  if (place.block) return blockView(place, context);
-  if (place.reservation) return reservationView(place, context);
-  if (place.aircraft) return aircraftView(place, context);
-  return place.port ? portView(place) : searchView(place, context);
-}
+export const loadView = (place, context) =>
+  loaderOf(place)(place, context).catch((error) => ({
+    message: () => failureText(error),
+    canChange: !isPermanent(error),
+  }));
