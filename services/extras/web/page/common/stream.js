@@ -3,6 +3,7 @@ import {API, get, reason, renewSession, wait} from "./api.js";
 import * as feed from "./feed.js";
 import * as topics from "./topics.js";
 import {createView} from "./view.js";
+/** @import {Answer} from "./answers.d.ts" */
 /** @import {FeedMessage} from "./feed.js" */
 /** @import {ModelEvent, Start} from "./model.js" */
 /** @import {TopicMessage} from "./topics.js" */
