@@ -17,9 +17,21 @@ from web_client import PageServer, get
 UNKNOWN = "ab" * 16
 
 
+def first_transaction(web):
+    """Return the id of the first transaction of the server's chain, or None."""
+    for height in range(1, get(web, "status")["height"] + 1):
+        for tx in web.ask("GET", f"/api/v1/blocks/{height}")[1].get("transactions", []):
+            return tx["id"]
+    return None
+
+
 def make_ledger(cluster):
     """A device books a flight and cancels it. Two companies then use one transaction id."""
     cluster.add_device("alice", "phone", "manage")
+    # The mined chain drops a device's transactions until it has that device.
+    web = PageServer(cluster)
+    mined_block(web, until(lambda: first_transaction(web), 30, "the server has the device"))
+
     booked = cluster.wallet("phone", "reserve --port naha --from +1h --aircraft JA7")
     reservation = booked["receipts"][0]["reservation"]
     cluster.wallet("phone", "amend", reservation, "--from", "+2h")
@@ -62,6 +74,12 @@ def api_finds(cluster, web, made):
     assert get(web, "locate/" + tx.upper()) == {"heights": [height], "next": 0, "since": 1}
     assert sorted(get(web, "locate/" + made.shared)["heights"]) == made.heights
     assert get(web, "locate/" + UNKNOWN)["heights"] == []
+
+    # The cursor is the index of a party, so each step skips one more party.
+    counts = [len(get(web, f"locate/{made.shared}?next={i}")["heights"]) for i in range(12)]
+    assert counts == sorted(counts, reverse=True) and set(counts) == {2, 1, 0}
+    past_end = get(web, f"locate/{made.shared}?next={(1 << 32) - 1}")
+    assert (past_end["heights"], past_end["next"]) == ([], 0)
 
     nodes = {node["name"] for node in cluster.json["nodes"]}
     for chain, block in ("main", get(web, f"blocks/{height}")), ("side", mined_block(web, tx)):
@@ -163,6 +181,7 @@ def the_field_takes_anything(cluster, page, made, check):
         (UNKNOWN, "[role=status]", "No reservation or transaction"),
         ("#1", "dd", "the id of the network"),
         ("9,999,999", "[role=status]", "No final block has this height"),
+        (address(cluster).replace("#", "?port=naha#"), "h2", "naha"),
         ("Naha", "li", "JA8"),
         ("ja7", "li", "cancelled"),
         (made.live[:8] + "...", "dd", "verified as of block"),
