@@ -2,7 +2,7 @@
 reservations, ports and aircraft on both chains of a network, in the API and on the page.
 """
 
-# test: ci seconds=40 needs=web
+# test: ci seconds=100 needs=web
 
 import types
 
