@@ -19,6 +19,7 @@ from desk_tab import Tab
 from signer import Signer
 
 from selenium import webdriver
+from selenium.webdriver.common.keys import Keys
 from selenium.webdriver.firefox.service import Service as GeckoService
 from selenium.webdriver.webkitgtk.options import Options as WebKitOptions
 from selenium.webdriver.webkitgtk.webdriver import WebDriver as WebKit
@@ -133,7 +134,7 @@ def the_network_is_shown(office, landing):
     office.sees("#movements", "Landed")
     photograph(office, "network")
 
-    office.driver.find_element("css selector", "#find input").send_keys(landing + "\n")
+    office.driver.find_element("css selector", "#find input").send_keys(landing, Keys.ENTER)
     office.sees("#sheet[open] .history", "cleared")
     photograph(office, "history")
     office.driver.find_element("css selector", "#sheet .history a").click()
