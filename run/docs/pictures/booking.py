@@ -20,6 +20,8 @@ def photograph(driver, address):
     resize(driver, WIDTH, HEIGHT)
     desk.go("flights")
     desk.has("[aria-label=PARCEL1] .item.done", 600)
+    for _ in range(2):
+        desk.press('#view-flights [title="Show fewer hours"]')
     desk.press("[aria-label=PARCEL3] .item.shifts")
     desk.press(".flight [name=move]")
     desk.enter("[name=minutes]", "15")
