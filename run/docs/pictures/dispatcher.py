@@ -78,6 +78,8 @@ def meet_a_refusal(bob):
 
 def delay(alice):
     alice.go("flights")
+    for _ in range(2):
+        alice.press(f'#view-flights [title="{say("Show fewer hours")}"]')
     alice.press("[aria-label=PARCEL3] .item.shifts ~ .item.shifts")
     press(alice, ".flight [name=move]", "Move")
     alice.enter("[name=minutes]", "15")
