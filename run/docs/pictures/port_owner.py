@@ -17,6 +17,7 @@ from browser import browser  # noqa: E402
 from cluster import BIN, SCRIPT  # noqa: E402
 from desk import Desk  # noqa: E402
 
+WIDTH, HEIGHT, MARGIN = 1240, 1800, 10
 JAPAN_S = 9 * 3600
 DAY = time.strftime("%F", time.gmtime(time.time() + JAPAN_S + 86400))
 ID = "[0-9a-f]{32}"
@@ -26,6 +27,14 @@ def photograph(desk, name, selector):
     """Save a picture of one element, when its animations have ended."""
     screenshot(desk.driver)
     save(f"port-{name}.png", desk.driver.find_element("css selector", selector).screenshot_as_png)
+
+
+def photograph_top(desk, name, selector):
+    """Save the page from its top, where the Stop buttons are, to the end of an element."""
+    box = desk.driver.find_element("css selector", selector).rect
+    resize(desk.driver, WIDTH, round(box["y"] + box["height"]) + MARGIN)
+    save(f"port-{name}.png", screenshot(desk.driver))
+    resize(desk.driver, WIDTH, HEIGHT)
 
 
 def sign(desk, name, selector, label):
@@ -57,7 +66,7 @@ def close_pad(desk):
     desk.press("[data-choice=day]")
     desk.press("#port-board [name=day-after]")
     desk.has("#port-board [title^='11:00']")
-    photograph(desk, "day", "#port-board")
+    photograph_top(desk, "day", "#port-board")
 
     desk.press("[data-pad=B] .pad")
     desk.enter("[name=reason]", "repairs")
@@ -91,7 +100,7 @@ def follow(text, driver):
     address = re.search(r"http\S+/desk/\S+", shell(start))[0]
     printed = shell(set_zone)
     desk = Desk(driver, None, "haneda", at=address)
-    resize(driver, 1240, 1800)
+    resize(driver, WIDTH, HEIGHT)
 
     for command in commands:
         name = command.split()[1]
