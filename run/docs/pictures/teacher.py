@@ -49,7 +49,7 @@ def break_clusters(driver):
             time.sleep(SETTLE_S)
             save(picture, screenshot(driver))
 
-    resize(driver, 1280, 1020)
+    resize(driver, 1160, 900)
     give_lesson(after)
 
 
