@@ -15,7 +15,7 @@ sys.path[:0] = [str(ROOT / "tests/support"), str(ROOT / "tests/support/extras")]
 import node_tutorial  # noqa: E402
 from browser import Page, browser  # noqa: E402
 
-SCREEN = {"width": 1280, "height": 850, "deviceScaleFactor": 1, "mobile": False}
+SCREEN = {"width": 1160, "height": 780, "deviceScaleFactor": 1, "mobile": False}
 
 
 def draw(driver, name, address, printed):
