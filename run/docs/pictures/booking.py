@@ -12,7 +12,7 @@ sys.path[:0] = [str(ROOT / "tests/support"), str(ROOT / "tests/support/extras")]
 from browser import browser  # noqa: E402
 from desk import Desk  # noqa: E402
 
-WIDTH, HEIGHT, PHONE = 1320, 720, 390
+WIDTH, HEIGHT, PHONE = 1320, 800, 390
 
 
 def photograph(driver, address):
