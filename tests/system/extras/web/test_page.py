@@ -262,6 +262,16 @@ def alarm_needs_no_state(page):
     page.sees("#state", "All 3 nodes")
 
 
+def the_header_has_two_rows(page):
+    """The description must not squeeze the status, whatever the window's width."""
+    for width in 1280, 1920:
+        size = {"width": width, "height": 800, "deviceScaleFactor": 1, "mobile": False}
+        page.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", size)
+        state, about = (page.driver.find_element("id", name).rect for name in ("state", "about"))
+        assert state["y"] + state["height"] <= about["y"], width
+    page.driver.execute_cdp_cmd("Emulation.clearDeviceMetricsOverride", {})
+
+
 def reason_is_translated(page):
     page.click("#scores li:last-child .life")
     page.click("#language")
@@ -289,6 +299,7 @@ def test_page():
         earlier_news_have_no_moment(view)
         server_returns(cluster, view)
         alarm_needs_no_state(view)
+        the_header_has_two_rows(view)
         reason_is_translated(view)
         errors = [
             row
