@@ -72,7 +72,7 @@ def the_hold_follows_its_leg(cluster, desk):
 
     change(desk, 0, "move")
     desk.sees(".flight[data-state=confirmed] .details", "The server reports a price of")
-    assert desk.read(".flight .price") == ["free", ""], "the card has only proved prices"
+    assert desk.read(".flight .price") == ["free", "price: see Details"], "only proved prices"
     desk.enter(".change [name=time]", "10:05")
     shows(desk, ".change [name=pad1]", "A")
     desk.enter(".change [name=pad1]", "A")

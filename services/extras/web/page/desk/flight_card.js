@@ -103,6 +103,8 @@ function legShape(leg, flight, list) {
     clock = clockOf(port),
     [first] = flight.legs,
     proved = isUnfinished(leg) && list.proofOf(leg, flight)?.price;
+  const unproved =
+    isUnfinished(leg) && leg.terms?.price > 0 && say("price: see Details");
   const isPlain =
     clock.offset(start) === clock.offset(end) && end - start < DAY / 2;
   return el(
@@ -121,7 +123,7 @@ function legShape(leg, flight, list) {
             ]
           : clock.span(start, end)),
     ),
-    el("span", {class: "price"}, proved && priceText(proved)),
+    el("span", {class: "price"}, proved ? priceText(proved) : unproved),
   );
 }
 
