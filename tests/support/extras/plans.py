@@ -28,9 +28,12 @@ def fetch(web, path, body=None):
 def catch_up(web, client):
     """Wait until perch-web has the last final block, and return its height."""
     height = client.blocks("now").height - 1
-    until(
-        lambda: fetch(web, "/api/v1/proposals")["as_of"]["height"] >= height, 30, "the last block"
-    )
+
+    def is_current():
+        status = fetch(web, "/api/v1/status")
+        return status["height"] >= height and not status["stale"]
+
+    until(is_current, 30, "the last block")
     return height
 
 

@@ -120,6 +120,11 @@ def get(web, path, after=None):
         10,
         "perch-web has the block",
     )
-    status, value = web.ask("GET", "/api/v1/" + path)
+
+    def current():
+        status, value = web.ask("GET", "/api/v1/" + path)
+        return (status != 503 or value["error"] != "behind") and (status, value)
+
+    status, value = until(current, 20, "perch-web has caught up")
     assert status == 200, value
     return value
