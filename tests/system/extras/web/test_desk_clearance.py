@@ -327,6 +327,11 @@ def a_revoked_clearance_never_returns(tab, cleared):
     with tab.never_cleared():
         tab.fault(row=cleared)
         tab.shows("over")
+    # The false row replaces each answer, so the page must begin with that half.
+    tab.run(
+        "history.replaceState(null, '', '#pilot?reservation=' + arguments[0])",
+        cleared["reservation"],
+    )
     tab.reload()
     tab.shows("over")
     assert not tab.run("return reasons.has('cleared')"), "after a reload"
