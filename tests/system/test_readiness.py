@@ -57,7 +57,7 @@ def test_all_show_the_same(cluster, web):
     until(lambda: "does not report whether" in says(cluster, "status", take_off), 20, "the reason")
     with client_of(cluster, "alice") as alice:
         assert alice.flight_readiness(take_off) == perch.Readiness("unknown", True, False, False)
-    held = {"port": "kansai", "readiness": "unknown", "must_wait": True}
+    held = {"port": "kansai", "readiness": "unknown", "must_wait": True, "emergency": None}
     until(lambda: get(web, f"flights/{take_off}").get("destination") == held, 20, "no controller")
 
     with client_of(cluster, "alice") as alice, beating(cluster, "kansai", "clock") as send:
@@ -68,7 +68,7 @@ def test_all_show_the_same(cluster, web):
             script = project.command("tests/support/javascript/readiness.mjs")
             packages.succeed(*script, cluster.dir, take_off)
 
-        held = {"port": "kansai", "readiness": "clock", "must_wait": True}
+        held = {"port": "kansai", "readiness": "clock", "must_wait": True, "emergency": None}
         until(lambda: get(web, f"flights/{take_off}").get("destination") == held, 20, "the page")
         assert get(web, "controllers/kansai")["state"] == "silent"
         assert get(web, "ports?prefix=kansai")["ports"][0]["readiness"] == "clock"
