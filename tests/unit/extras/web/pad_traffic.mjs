@@ -125,7 +125,12 @@ test("an old answer proves no pad free, and no lane empty", () => {
     known: {from: 10, until: 1e6},
     comingUntil: Infinity,
   };
-  const old = {...day, known: {from: 10, until: 50}, comingUntil: 0};
+  const old = {
+    ...day,
+    known: {from: 10, until: 50},
+    comingUntil: 0,
+    isStale: true,
+  };
   assert.deepEqual(aged(day, true, NOW), day);
   assert.deepEqual(aged(day, false, NOW), old);
   assert.deepEqual(aged(day, true, 50 + 90000), old);
