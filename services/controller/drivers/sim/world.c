@@ -192,7 +192,8 @@ static bool use_clearance(struct world *world, int pad, const char *name,
 	if (p->closed || at >= p->cleared_until ||
 		p->is_arrival != is_arrival || strcmp(p->cleared, name) != 0)
 		return false;
-	if (is_late(world, name) && at < p->cleared_until - LATE_MS)
+	if (!is_arrival && is_late(world, name) &&
+		at < p->cleared_until - LATE_MS)
 		return false;
 	p->cleared_until = 0;
 	return true;
@@ -268,7 +269,7 @@ static bool step_drone(struct world *world, struct drone *drone, time_ms now)
 	if (drone->phase == DRONE_PARKED)
 		return try_start(world, drone, now);
 	if (drone->phase == DRONE_HOLDING)
-		return try_land(world, drone, now);
+		return now >= at && try_land(world, drone, now);
 	if (now < at)
 		return false;
 
@@ -416,6 +417,13 @@ void world_forget_elsewhere(struct world *world, int pad, const char *name)
 	drone->phase = DRONE_NONE;
 }
 
+static void delay_landing(struct drone *drone, time_ms until)
+{
+	if (drone->phase == DRONE_HOLDING ||
+		(drone->phase == DRONE_FLYING && drone->until < until))
+		drone->until = until;
+}
+
 /* Clear a drone for a movement, unless the movement has already begun. A drone
  * that is cleared to land is in the air. If the simulation does not have it
  * there, it has left from a port with another driver. */
@@ -438,12 +446,12 @@ void world_clear(struct world *world, int pad, const struct movement *movement,
 		return;
 
 	/* A port renews an emergency's clearance before its last seconds begin.
-	 * A late drone would wait for ever, so it keeps the earlier end. */
-	if (movement->is_arrival && p->is_arrival && now < p->cleared_until &&
-		p->cleared_until < movement->until &&
-		is_late(world, movement->aircraft) &&
-		strcmp(p->cleared, movement->aircraft) == 0)
-		return;
+	 * So a late drone waits only for those of its first clearance. */
+	bool is_renewal = p->is_arrival && now < p->cleared_until &&
+			  strcmp(p->cleared, movement->aircraft) == 0;
+	if (movement->is_arrival && !is_renewal && drone != NULL &&
+		is_late(world, drone->name))
+		delay_landing(drone, movement->until - LATE_MS);
 
 	copy_name(p->cleared, movement->aircraft);
 	p->is_arrival = movement->is_arrival;

@@ -85,6 +85,23 @@ static void run_until(struct rig *rig, const char *aircraft, bool is_on)
 	}
 }
 
+/* Let the aircraft in the air never reach its port. */
+static void prolong_flights(const struct rig *rig)
+{
+	static struct world world;
+	FILE *file = fopen(((struct sim_rig *)rig->own)->path, "r+");
+
+	CHECK(file != NULL && fseek(file, 16, SEEK_SET) == 0 &&
+		fread(&world, sizeof(world), 1, file) == 1);
+	for (size_t i = 0; i < world.drone_count; i++) {
+		if (world.drones[i].phase == DRONE_FLYING)
+			world.drones[i].until = INT64_MAX;
+	}
+	CHECK(fseek(file, 16, SEEK_SET) == 0 &&
+		fwrite(&world, sizeof(world), 1, file) == 1);
+	fclose(file);
+}
+
 /* Let the aircraft take off at the other port, and prepare its arrival here. */
 static void fly_here(struct rig *rig, const char *aircraft)
 {
@@ -97,6 +114,8 @@ static void fly_here(struct rig *rig, const char *aircraft)
 	run_until(rig, aircraft, true);
 	CHECK(driver->clear_departure(own->other, 0, &movement) == ERR_OK);
 	run_until(rig, aircraft, false);
+	if (rig->is_slow)
+		prolong_flights(rig);
 	movement.is_arrival = true;
 	CHECK(driver->prepare(rig->device, 0, &movement) == ERR_OK);
 	rig->now += 60000; /* enough for the flight at 20 times normal speed */
