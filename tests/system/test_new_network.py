@@ -524,7 +524,9 @@ def run_network(place):
         page = f"http://127.0.0.1:{first + 4}"
         log = page + "/api/v1/flight-log.csv?aircraft=JA01"
         assert not answers(log), "a new network is closed"
-        token = sign_in(page, top / "alice/alice.conf")[1]["token"]
+        status, session = sign_in(page, top / "alice/alice.conf")
+        assert status == 200, session
+        token = session["token"]
         until(
             lambda: answers(urllib.request.Request(log, headers=bearer(token))),
             60,

@@ -24,6 +24,10 @@ static void check_freshness(struct http_health *health, const struct web *web)
 			"no update from the nodes for %.0f s; check the "
 			"network between this machine and the nodes",
 			age);
+	else if (freshness_is_behind(&web->freshness, &web->monitor))
+		http_health_fail(health, "behind",
+			"this server has not received the newest blocks from "
+			"the nodes yet; try again in a second");
 }
 
 static void check_progress(

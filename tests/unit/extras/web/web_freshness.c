@@ -80,6 +80,15 @@ TEST(a_new_server_is_behind_until_it_has_the_final_blocks)
 	assert_false(is_behind(FAKE_NODES, 1003, 1000));
 }
 
+/* The nodes of a new network report the height 0 until their first block. */
+TEST(a_server_is_behind_before_the_first_block)
+{
+	open_monitor();
+	assert_true(is_behind(FAKE_NODES, 0, 0));
+	assert_true(is_behind(FAKE_NODES, 2, 0));
+	assert_false(is_behind(FAKE_NODES, 2, 2));
+}
+
 TEST(a_server_may_lag_briefly_in_a_busy_network)
 {
 	open_monitor();
