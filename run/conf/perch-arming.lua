@@ -3,7 +3,7 @@
 -- Copy this file to APM/scripts on the autopilot's card, set SCR_ENABLE to 1,
 -- and restart. While the aircraft is disarmed, the script asks the ports as PX4
 -- does (MAV_CMD_ARM_AUTHORIZATION_REQUEST). Its only effect is a pre-arm check.
--- run/docs/integrating/mavlink.md, "Arming", has its limits.
+-- run/docs/extras/drivers/mavlink.md, "Arming", has its limits.
 --
 --   PERCH_ENABLE  0: arm without a port, as in a field or while it is down
 --   PERCH_SYSID   the ports' mavlink-system

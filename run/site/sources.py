@@ -17,10 +17,11 @@ LINK = re.compile(r"(?ms)^```.*?^```|`[^`\n]*`|\]\(([^):#\s]+)(#[^)\s]*)?\)")
 SHOWN_BY_BROWSERS = ".md", ".png", ".svg", ".txt"
 # The tabs of the site. A folder's README lists the pages of its section.
 TABS = {
-    "Tutorials": ["tutorials"],
-    "How-to guides": ["flying", "ports", "operating", "integrating", "teaching"],
+    "Get started": ["tutorials"],
+    "Concepts": ["explanation"],
+    "Guides": ["operating", "ports", "flying", "integrating"],
     "Reference": ["reference"],
-    "Explanation": ["explanation"],
+    "Extras": ["extras"],
     "Internals": ["internals"],
 }
 

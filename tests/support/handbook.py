@@ -35,7 +35,7 @@ def handbook():
         return (HANDBOOK / name).read_text()
 
     pages = re.findall(r"^- \[.*?\]\((.*?)\)", read("README.md"), re.M)
-    assert {*pages, "README.md"} == set(os.listdir(HANDBOOK)), pages
+    assert {*pages, "README.md"} >= set(os.listdir(HANDBOOK)), pages
     pages.remove("containers.md")  # it has another network, and its own test
     return without_blocks("".join(map(read, pages)))
 

@@ -82,7 +82,7 @@ def test_the_planning_examples(cluster):
 
 def test_the_airway_example(cluster):
     url, token = re.search(r"curl (\S+/droneport)/.*Bearer ([^']*)", cluster.printed).groups()
-    program = examples("integrating/airway.md", "Try it", "sh")
+    program = examples("extras/airway/README.md", "Try it", "sh")
     answer = json.loads(output(cluster, "sh", "-ec", program, url=url, token=token))
     assert len(answer.get("dronePortReservationIds", [])) == 1, answer
 

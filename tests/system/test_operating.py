@@ -1,5 +1,5 @@
 """tests/system/test_operating.py -- runs all commands of run/docs/operating and of
-run/docs/flying/first-flight.md, one after another.
+run/docs/extras/fly/first-flight.md, one after another.
 
 Each machine of the handbook is a directory here. Each command must print what
 the handbook shows. tests/systemd runs the handbook with the real package.
@@ -55,7 +55,7 @@ def test_setup_keeps_what_the_service_has():
 def test_the_first_flight():
     """Without routers and autopilots, the guide leads to ports that list both
     aircraft, and to wallets that wait for them."""
-    found = steps(without_blocks((HANDBOOK / "../flying/first-flight.md").read_text()))
+    found = steps(without_blocks((HANDBOOK / "../extras/fly/first-flight.md").read_text()))
     ports = {}
 
     def udp_port(address):

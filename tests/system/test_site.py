@@ -58,15 +58,15 @@ def test_the_search_finds_each_kind_of_reference(tmp_path):
 
         answer = f"{tmp_path}/flying/trouble.html"
         until(lambda: answer in search(page, "it landed in a field")[:8], 60, "a high rank")
-        guide = f"{tmp_path}/flying/book.html"
+        guide = f"{tmp_path}/extras/web/book.html"
         until(lambda: guide in search(page, "キャンセル")[:5], 60, "an English guide")
 
         for words, address in (
-            ("divert", "flying/board.html"),
+            ("divert", "extras/web/board.html"),
             ("予約", "tutorials/dispatcher.ja.html"),
             ("slot_taken", "reference/refusals.html"),
             ("着陸の許可", "tutorials/dispatcher.ja.html"),
-            ("declared emergency", "flying/fly.html"),
+            ("declared emergency", "extras/web/pilot.html"),
         ):
             until(lambda: search(page, words)[:1] == [f"{tmp_path}/{address}"], 60, words)
         assert [line for line in driver.get_log("browser") if line["level"] == "SEVERE"] == []

@@ -1,5 +1,5 @@
 # openapi.yaml -- the API of perch-airway. The system tests check every
-# answer against it. run/docs/reference/interfaces/airway.md says where it differs from the published service.
+# answer against it. run/docs/extras/airway/reference.md says where it differs from the published service.
 openapi: 3.0.3
 info:
   title: perch-airway

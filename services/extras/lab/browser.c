@@ -1,5 +1,5 @@
 /* lab/browser.c -- the functions that the page calls
- * (run/docs/teaching/lab.md). */
+ * (run/docs/extras/lab/README.md). */
 #include <string.h>
 
 #include "base/check.h"

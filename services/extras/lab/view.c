@@ -1,5 +1,5 @@
 /* lab/view.c -- one moment of a run as JSON, for the page
- * (run/docs/teaching/lab.md). */
+ * (run/docs/extras/lab/README.md). */
 #include "lab.h"
 
 #include <inttypes.h>

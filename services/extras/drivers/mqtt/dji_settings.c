@@ -1,7 +1,7 @@
 /* drivers/mqtt/dji_settings.c -- reads the JSON file of the setting
  * `dji`.
  *
- * run/docs/integrating/dji.md shows one. Most of it goes to the docks as it
+ * run/docs/extras/drivers/dji.md shows one. Most of it goes to the docks as it
  * is.
  */
 #include "dji_settings.h"
@@ -108,7 +108,7 @@ void dji_read_settings(struct mqtt *m)
 	if (path == NULL)
 		options_refuse(m->setup.options, "dji",
 			"name the file with the routes; "
-			"run/docs/integrating/dji.md shows one");
+			"run/docs/extras/drivers/dji.md shows one");
 	dji->settings = read_file(&m->setup, path);
 	check_fields(&m->setup, dji->settings);
 

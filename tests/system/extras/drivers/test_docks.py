@@ -340,7 +340,7 @@ def start_strict_broker(cluster, port):
     """Start a broker that knows its users by their certificates, and has the
     handbook's rules. A neighbour has the same rules for another port."""
     rules = re.search(
-        "```text\n(user .*?)```", (ROOT / "run/docs/integrating/iso5491.md").read_text(), re.S
+        "```text\n(user .*?)```", (ROOT / "run/docs/extras/drivers/iso5491.md").read_text(), re.S
     ).group(1)
     (cluster.dir / "acl").write_text(rules + rules.split("\n\n")[0].replace(DEVICE, "neighbour"))
     for user in "haneda", "airway", DEVICE, "neighbour":

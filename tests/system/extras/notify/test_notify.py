@@ -104,7 +104,7 @@ def test_a_closure_is_one_mail(cluster):
     port = cluster.free_ports(1)
     home = cluster.base / "home"
     home.mkdir()
-    guide = (ROOT / "run/docs/integrating/notify.md").read_text()
+    guide = (ROOT / "run/docs/extras/notify/README.md").read_text()
     address = re.search(r"mail=mailtos://\S+", guide)[0].replace("mail.example.com", "127.0.0.1")
     address = address.replace("mailtos://USER:PASSWORD@example.com", f"mailto://example.com:{port}")
     (home / "apprise.conf").write_text(f"{address}\nphone=json://127.0.0.1:1\n")

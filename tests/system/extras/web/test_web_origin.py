@@ -200,7 +200,7 @@ def test_web_origin():
 def start_proxy(cluster, folder):
     """Follow the handbook, with free ports and our own certificate. Return the
     port with TLS."""
-    text = Path(ROOT, "run/docs/operating/web.md").read_text()
+    text = Path(ROOT, "run/docs/extras/web/serve.md").read_text()
     text = text.split("\n## With nginx")[1].split("\n## ")[0]
     blocks = dict(re.findall(r"^```(\w+)\n(.*?)^```", text, re.M | re.S))
     for line in blocks["ini"].splitlines():
