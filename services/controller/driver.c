@@ -114,8 +114,8 @@ void driver_refuse(const struct driver_setup *setup, const char *setting,
 void driver_warn_of_pad(const char *setting, const char *pad)
 {
 	log_warn("driver",
-		"%s names pad %s, which the port does not have. Correct the "
-		"name, or let the authority add the pad",
+		"%s contains pad %s, which the port does not have. Correct the "
+		"name, or ask the authority to add the pad",
 		setting, pad);
 }
 

@@ -32,16 +32,20 @@ static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
 	{"genesis", "FILE", "genesis file, which defines the network"},
 	{"key", "FILE",
-		"key file of a device of the port with the role wired, or "
-		"the port's own key; \"-\": the standard input"},
+		"key file: either the key of a device of the port with the "
+		"role wired, or the port's own key; \"-\" reads the key from "
+		"standard input"},
 	{"evaluator", "KEY@TCP",
 		"public key and address of the evaluator, like "
-		"b1c4...@tcp://127.0.0.1:7100; for failover, several with "
-		"commas (default: those that the nodes name)"},
+		"b1c4...@tcp://127.0.0.1:7100; for failover, list several, "
+		"separated by commas (default: the evaluators that the nodes "
+		"announce)"},
 	{"node", "NAME",
 		"name of the node to contact first (default: chosen by the "
 		"port's name)"},
-	{"chain", "NAME", "chain of the genesis (default: its first one)"},
+	{"chain", "NAME",
+		"chain to use, if the genesis defines several (default: the "
+		"first chain)"},
 	{"clearance", "TIME",
 		"how long a clearance is valid, 15s to 290s (default: 60s; "
 		"180s at a DJI dock, and for a landing with the driver "
@@ -51,12 +55,13 @@ static const struct setting own[] = {
 		"to 30m (default: 2m)",
 		"2m"},
 	{"data", "DIR",
-		"directory for open orders, in PORT.pads (default: where the "
-		"key file is)"},
+		"directory in which open orders are stored, in the "
+		"subdirectory PORT.pads (default: the directory of the key "
+		"file)"},
 	{"standby", NULL,
-		"take the port over when its other controller falls silent. "
-		"Set it on both, and only if both are wired to the port's "
-		"pads"},
+		"take over the port when its other controller stops "
+		"responding. Set this option on both controllers, and only if "
+		"both are wired to the port's pads"},
 	{"health-file", "FILE",
 		"file for health checks: its modification time is updated "
 		"every few seconds while this controller can land an aircraft; "
@@ -69,14 +74,14 @@ static const struct setting own[] = {
 		"sim",
 		NULL, true},
 	{"buttons", "COMMAND",
-		"command that starts a program which prints \"A stop\" when "
-		"the stop button of pad A is pressed. With "
-		"--standby and the driver program, it is required; \"none\": "
+		"command that starts the button program, which prints \"A "
+		"stop\" when the stop button of pad A is pressed. Required if "
+		"--standby is used with the driver `program`; give \"none\" if "
 		"the pads have no buttons"},
 	{"mavlink-buttons", "COMMAND", "older name of --buttons"},
 	{"try", NULL,
-		"move the devices by hand: read commands from standard input, "
-		"and use no ledger"},
+		"test the devices manually: read commands from standard input, "
+		"without connecting to the ledger"},
 	{"pads", "LIST", "pads for --try and --fault, like A,B (default: A)",
 		"A"},
 	{"fault", "NAME",
@@ -252,8 +257,8 @@ static int free_pad(struct controller *controller, const char *pad)
 
 	if (data_folder() == NULL)
 		options_refuse(&options, "free",
-			"the directory of the orders is unknown; give the "
-			"controller's --config, or --data");
+			"the directory that contains the orders is unknown; "
+			"give the controller's --config, or --data");
 	for (size_t i = 0; i < record->count; i++)
 		printf("%s: %s was ordered to %s\n", record->orders[i].pad,
 			record->orders[i].movement.aircraft,
@@ -278,7 +283,7 @@ static const char *require_text(const char *name)
 
 	if (text == NULL || text[0] == '\0')
 		options_refuse(&options, name,
-			"is needed, except with --try or --fault");
+			"is required, except with --try or --fault");
 	return text;
 }
 
@@ -369,8 +374,9 @@ static int open_health_file(void)
 		O_WRONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0644);
 	if (fd < 0 || futimens(fd, never) != 0)
 		log_warn("health-file",
-			"cannot write %s (%s), so the health check fails; name "
-			"a file in /dev/shm, and restart",
+			"cannot write %s (%s), so the health check will fail; "
+			"specify a file in /dev/shm, and restart the "
+			"controller",
 			path, strerror(errno));
 	else /* a monitor must open the empty file, whatever the umask is */
 		(void)fchmod(fd, 0644);
@@ -394,9 +400,10 @@ static void check_standby(const struct driver *driver)
 		strcmp(driver->name, "program") == 0 &&
 		buttons_setting(&options) == NULL)
 		options_refuse(&options, "buttons",
-			"a waiting standby runs no pad program; name a program "
-			"that only reads the stop buttons, or "
-			"give \"none\" if the pads have no buttons");
+			"a standby does not run the pad program while it "
+			"waits, so it would miss the stop buttons; specify a "
+			"program that only reads the stop buttons, or give "
+			"\"none\" if the pads have no buttons");
 }
 
 static int run(struct controller *controller)

@@ -233,10 +233,11 @@ static void print_unmeasured(
 			continue;
 		snprintf(text, sizeof(text),
 			print_localize(controller,
-				"a rule reads `%s`, which no device here "
-				"measures, so it can refuse clearances, also "
-				"take-offs to here; connect a sensor, change "
-				"the rule, or report the value each hour with "
+				"a rule reads `%s`, which no device at this "
+				"port measures, so the rule can refuse "
+				"clearances, including take-offs bound for "
+				"this port; connect a sensor, change the rule, "
+				"or report the value each hour with "
 				"perch-wallet report-weather"),
 			name);
 
@@ -345,13 +346,13 @@ static void print_maybe_occupied(
 	const struct controller *controller, size_t pad, bool is_silent)
 {
 	static const char silent[] =
-		N_("a silent aircraft may be on pad %s; if you see that the "
-		   "pad is empty, run `perch-wallet vacated --port %s --pad "
-		   "%s`, even if you have done so before");
+		N_("an aircraft that sends no telemetry may be on pad %s; if "
+		   "you see that the pad is empty, run `perch-wallet vacated "
+		   "--port %s --pad %s`, even if you have done so before");
 	static const char off_pad[] =
-		N_("an aircraft may stand on pad %s, although its position is "
-		   "off the pad; if you see that the pad is empty, run "
-		   "`perch-wallet vacated --port %s --pad %s`");
+		N_("an aircraft may be on pad %s, although its reported "
+		   "position is off the pad; if you see that the pad is empty, "
+		   "run `perch-wallet vacated --port %s --pad %s`");
 	const char *code = is_silent ? "silent_aircraft" : "position_off";
 	const char *name = pad_name(controller, pad);
 	char message[LINE_BYTES / 2];
@@ -373,9 +374,9 @@ void print_key_end(const struct controller *controller, int64_t until)
 
 	snprintf(message, sizeof(message),
 		print_localize(controller,
-			"this controller's device ends at %s, and then nothing "
-			"is cleared; ask a manager of the port to give it a "
-			"later end"),
+			"this controller's device key expires at %s, after "
+			"which no aircraft is cleared; ask a manager of the "
+			"port to extend its validity"),
 		utc_format(when, until));
 	json_text(&json, "code", "device_ends");
 	json_number(&json, "until", until);
@@ -434,9 +435,9 @@ static void print_no_port(
 	char text[256 + NEAREST_TEXT_SIZE], hint[NEAREST_TEXT_SIZE];
 
 	snprintf(text, sizeof(text),
-		"the ledger has no block or no port %s yet; wait for the first "
-		"block, register the port (perch-wallet register port), or "
-		"correct --port%s",
+		"the ledger has no block yet, or has no port %s; wait for the "
+		"first block, register the port (perch-wallet register port), "
+		"or correct --port%s",
 		port, suggest_port(hint, port, client));
 	print_event(controller, "port", text);
 }
@@ -467,30 +468,34 @@ static void print_upset(
 		print_warning(controller, "restored",
 			print_localize(controller,
 				"the nodes have lost final blocks, up to block "
-				"%llu, as after a restore from a backup; this "
-				"controller goes on with their ledger. Check "
-				"the port's bookings, closures and stops"),
+				"%llu, as happens after a restore from a "
+				"backup; this controller continues with the "
+				"nodes' current ledger. Check the port's "
+				"bookings, closures and stops"),
 			height);
 	else if (action->note == NOTE_OLD_NETWORK)
 		print_warning(controller, "old_network", "%s",
 			print_localize(controller,
 				"this network's protocol version is older than "
 				"4, so nothing is cleared; the authority must "
-				"raise it (run/docs/operating/upgrade.md), and "
-				"this controller then begins by itself"));
+				"raise the version "
+				"(run/docs/operating/upgrade.md), and this "
+				"controller then starts automatically"));
 	else if (action->note == NOTE_CLOCK)
 		print_warning(controller, "clock",
 			print_localize(controller,
 				"this machine's clock is %+lld s away from the "
+				"port's time; the controller keeps using the "
 				"port's time, which is closer to the ledger's "
-				"and still counts; check the time service"),
+				"time. Check the time synchronisation service"),
 			(long long)action->time / 1000);
 	else
 		print_event(controller, "pads",
 			print_localize(controller,
-				"the ledger has other pads in place of some "
-				"that a restore has lost, so nothing is "
-				"cleared; restart this controller"));
+				"a restore has lost some of this port's pads, "
+				"and the ledger now has different pads in "
+				"their place, so nothing is cleared; restart "
+				"this controller"));
 }
 
 static void print_readiness(
@@ -521,7 +526,7 @@ void print_service(const struct controller *controller, bool takes_over)
 {
 	if (takes_over)
 		print_role(controller, "takes_over",
-			N_("this controller takes the port over, with the "
+			N_("this controller takes the port over, including any "
 			   "orders that may still be in force"));
 	else
 		print_role(controller, "leaves",
@@ -544,19 +549,21 @@ static const struct {
 	[DUTY_HAS_STANDBY] = {"has_standby",
 		N_("a standby is waiting to take over")},
 	[DUTY_HAS_SECOND] = {"has_second",
-		N_("a second controller runs for this port, and does nothing; "
-		   "find it, and stop it")},
+		N_("a second controller is running for this port, but is "
+		   "inactive; find that controller, and stop it")},
 	[DUTY_STANDS_BY] = {"standby",
-		N_("another controller is in service; this one takes over when "
-		   "that one falls silent")},
+		N_("another controller is in service; this controller takes "
+		   "over if the other stops responding")},
 	[DUTY_WAITS] = {"waits",
-		N_("another controller has the port's lease, so this one does "
-		   "nothing; a lease ends after 15 s of silence")},
+		N_("another controller has the port's lease, so this "
+		   "controller is inactive; a lease expires when its holder "
+		   "has not responded for 15 s")},
 	[DUTY_IS_SECOND] = {"second",
-		N_("this is a second controller for the port, so it does "
-		   "nothing, even if the first one fails. If this one is wired "
-		   "to the pads, and shall serve, stop the other one, delete "
-		   "the file second-* in the data folder, and restart")},
+		N_("this is a second controller for the port, so it stays "
+		   "inactive, even if the first controller fails. To put this "
+		   "controller into service, provided that it is wired to the "
+		   "pads, stop the other controller, delete the file second-* "
+		   "in the data folder, and restart")},
 };
 
 void print_note(const struct controller *controller, const struct perch *client,
@@ -577,19 +584,19 @@ void print_note(const struct controller *controller, const struct perch *client,
 		print_evaluator_fault(controller, client, action->count,
 			"old_answer",
 			print_localize(controller,
-				"its answers lack this port's latest final "
-				"changes, so nothing is cleared; check that it "
-				"runs and follows the nodes"));
+				"its responses lack this port's latest final "
+				"changes, so nothing is cleared; check that "
+				"the evaluator is running and receives blocks "
+				"from the nodes"));
 		break;
 	case NOTE_FALSE_ANSWER:
 		print_evaluator_fault(controller, client, action->count,
 			"false_answer",
 			print_localize(controller,
-				"its answer does not match the ledger's proof, "
-				"so "
-				"nothing is cleared on it; use another "
-				"evaluator, and "
-				"tell the operator of this one"));
+				"its response does not match the ledger's "
+				"proof, so no clearance is based on it; use "
+				"another evaluator, and notify the operator of "
+				"this evaluator"));
 		break;
 	case NOTE_NO_PORT:
 		print_no_port(controller, client);

@@ -42,8 +42,8 @@ static enum err order(struct controller *controller, size_t pad,
 static const char *dispatch(struct controller *controller, const char *line)
 {
 	const char *usage = print_localize(controller,
-		"expected prepare, expect, depart, land, stop or "
-		"close, then PAD, AIRCRAFT and how long (30s)");
+		"expected prepare, expect, depart, land, stop or close, then "
+		"PAD, AIRCRAFT and a duration (default: 30s)");
 	char command[16] = "", name[DRIVER_NAME_SIZE] = "",
 	     how_long[16] = "30s";
 	char aircraft[128] = "";

@@ -608,9 +608,9 @@ static const char *wrong_query(const struct query *query, enum err err)
 		return "expected a reservation id of 16 bytes, or a wallet key "
 		       "of 32 bytes";
 	if (query->type == MESSAGE_FLIGHT_LOG_QUERY && err == ERR_LENGTH)
-		return "name a wallet, an aircraft or a port";
+		return "the query must specify a wallet, an aircraft or a port";
 	if (query->type == MESSAGE_STATEMENT_QUERY && err == ERR_LENGTH)
-		return "name a wallet or a port";
+		return "the query must specify a wallet or a port";
 	if (query->type == MESSAGE_RULE_TRIAL_QUERY && err == ERR_ENCODING)
 		return "`when` is not a valid rule expression; see "
 		       "run/docs/reference/policy.md";

@@ -18,12 +18,12 @@ MUST_CHECK enum err archive_open(
 void archive_close(struct archive **archive);
 /* Let the next archive_open keep this archive under another name, and make a
  * new one. Return false on an error. */
-#define ARCHIVE_KEPT "The damaged one is kept as damaged-N"
+#define ARCHIVE_KEPT "The damaged archive is kept as damaged-N"
 bool archive_mark_damaged(const struct archive *archive);
 /* The fix for an archive whose blocks the nodes have lost. */
 #define ARCHIVE_RESTART                                                        \
-	"stop this evaluator, rename its data directory, which has the only "  \
-	"record of what was lost, and start it again"
+	"stop this evaluator, rename its data directory to preserve the only " \
+	"record of the lost blocks, and start the evaluator again"
 /* Return the height of the newest archived block. */
 uint64_t archive_height(const struct archive *archive);
 /* Let the archive reach a greater height, and take `count` sequence numbers for

@@ -68,8 +68,8 @@ static enum err restore(struct evaluator *evaluator, char *why)
 		evaluator, STORED_NEWEST, archive_height(evaluator->archive));
 	if (err == ERR_NETWORK) {
 		snprintf(why, WHY_MAX,
-			"the data directory belongs to another network than "
-			"the genesis; correct the setting genesis, or use "
+			"the data directory belongs to a different network "
+			"than the genesis; correct the setting genesis, or use "
 			"another directory");
 		return err;
 	}
@@ -81,11 +81,12 @@ static enum err restore(struct evaluator *evaluator, char *why)
 		bool moved = archive_mark_damaged(evaluator->archive);
 		snprintf(why, WHY_MAX, "cannot load the stored state (%s); %s",
 			err_name(err),
-			moved ? "start the evaluator again, which rebuilds it "
-				"from the nodes' blocks. " ARCHIVE_KEPT
-			      : "keep the data directory under another name, "
-				"and start again: a new one is made from the "
-				"nodes' blocks, and --fill adds older ones");
+			moved ? "start the evaluator again to rebuild the "
+				"state from the nodes' blocks. " ARCHIVE_KEPT
+			      : "rename the data directory and keep it, then "
+				"start the evaluator again. It builds a new "
+				"directory from the nodes' blocks, and --fill "
+				"adds older blocks from a backup");
 		return err;
 	}
 
@@ -101,7 +102,7 @@ static enum err restore(struct evaluator *evaluator, char *why)
 		return ERR_CHAIN;
 	}
 
-	log_info("state", "goes on from height %llu",
+	log_info("state", "resuming from height %llu",
 		(unsigned long long)evaluator->saved_height);
 	return ERR_OK;
 }
@@ -198,8 +199,8 @@ static void archive_block(
 	if (replay->transitions.lost > replay->transitions.more_max)
 		log_error("history",
 			"block %llu exceeds the limit of changes per block, so "
-			"the history lacks some; read them from the receipts "
-			"of that block",
+			"some changes are missing from the history; read them "
+			"from the receipts of that block",
 			(unsigned long long)replay->head.header.height);
 }
 
@@ -240,13 +241,14 @@ void execute_restored(struct evaluator *evaluator, const struct replay *replay)
 {
 	if (evaluator->alarm == ERR_OK)
 		log_error("alarm",
-			"the nodes have other blocks in place of some that "
-			"were final, up to block %llu, and a quorum has signed "
-			"them. All queries are refused. If the nodes were "
-			"restored from a backup, or reset by the "
+			"the nodes have replaced final blocks, up to block "
+			"%llu, with different blocks that a quorum has signed. "
+			"All queries are refused. If the nodes were restored "
+			"from a backup, or reset by the "
 			"authority, " ARCHIVE_RESTART
-			". If not, stop all landings: the nodes are Byzantine, "
-			"and the data of this evaluator shows it",
+			". Otherwise, stop all landings: the nodes are "
+			"Byzantine, and the data of this evaluator is the "
+			"evidence",
 			(unsigned long long)chain_tip(replay->chain).height);
 	evaluator->alarm = ERR_RESTORED;
 }

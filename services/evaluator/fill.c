@@ -60,11 +60,11 @@ static bool open_backup(struct opened_backup *backup)
 
 	if (err == ERR_DAMAGED)
 		log_error("fill",
-			"%s is damaged at block %llu; name another backup",
+			"%s is damaged at block %llu; use another backup",
 			backup->directory, (unsigned long long)bad);
 	else if (err != ERR_OK)
 		log_error("fill",
-			"%s. Name a directory that `perch-node backup` has "
+			"%s. Specify a directory that `perch-node backup` has "
 			"written",
 			why);
 	return err == ERR_OK;
@@ -87,7 +87,7 @@ static bool read_last_block(struct filling *self, struct opened_backup *backup)
 
 	if (err == ERR_NETWORK)
 		log_error("fill",
-			"%s belongs to another network; name only backups of "
+			"%s belongs to another network; use only backups of "
 			"this network",
 			backup->directory);
 	return err != ERR_NETWORK;
@@ -127,8 +127,8 @@ static bool refuse(
 	const struct filling *self, const char *source, const char *why)
 {
 	log_error("fill",
-		"%s: block %llu %s; name backups of this network that together "
-		"have the blocks %llu to %llu",
+		"%s: block %llu %s; specify backups of this network that "
+		"together contain the blocks %llu to %llu",
 		source, (unsigned long long)self->tip.height + 1, why,
 		(unsigned long long)self->gap.blocks.first,
 		(unsigned long long)self->gap.blocks.last);
@@ -149,12 +149,12 @@ static const char *take_block(struct filling *self, struct view bytes)
 	if (err != ERR_OK || block_verify(&block, network) != ERR_OK ||
 		block_decode(body, bytes) != ERR_OK ||
 		!block_is_whole(&block.header, body))
-		return "is not what its proposer has signed";
+		return "does not match its proposer's signature";
 
 	bool is_last = self->tip.height + 1 == self->gap.blocks.last;
 	if (!hash_equal(&block.header.parent, &self->tip.hash) ||
 		(is_last && !hash_equal(&block.hash, &self->gap.hash)))
-		return "belongs to another history than the archive";
+		return "belongs to a different history than the archive";
 
 	self->tip.height++;
 	self->tip.hash = block.hash;
@@ -244,18 +244,19 @@ static bool save(struct filling *self)
 	if (self->tip.height < self->gap.blocks.last &&
 		!hash_equal(&self->tip.hash,
 			&self->stops[self->tip.height / STOP_BLOCKS])) {
-		log_error("fill",
-			"a backup has changed while it was read; copy it to a "
-			"disk that nobody else writes to, and name that copy");
+		log_error("fill", "a backup has changed while it was being "
+				  "read; copy the backup to a disk that "
+				  "nothing else writes to, and use that copy");
 		return false;
 	}
 
 	if (!signatures_wait(evaluator))
 		return false;
 	if (self->gap.sequence > self->gap.marks) {
-		log_error("fill", "the gap has too many changes to insert into "
-				  "this archive; start a second evaluator with "
-				  "a new data directory, and fill that one");
+		log_error("fill",
+			"the gap has too many changes to insert into this "
+			"archive; start a second evaluator with a new data "
+			"directory, and run --fill for that evaluator");
 		return false;
 	}
 
@@ -326,7 +327,8 @@ static bool load_state(struct filling *self)
 		return true;
 	log_error("fill",
 		"the archive's state before block %llu is damaged; start a "
-		"second evaluator with a new data directory, and fill that one",
+		"second evaluator with a new data directory, and run --fill "
+		"for that evaluator",
 		(unsigned long long)self->gap.blocks.first);
 	return false;
 }
@@ -373,8 +375,8 @@ bool fill_gaps(struct evaluator *evaluator, const char *const *directories,
 		log_info("fill", "the history up to block %llu has no gap%s",
 			(unsigned long long)height,
 			tip <= height ? ""
-				      : ". Start the evaluator for the later "
-					"blocks. If it then reports a gap, "
-					"fill again");
+				      : ". Start the evaluator to fetch the "
+					"later blocks. If it then reports a "
+					"gap, run --fill again");
 	return is_whole && height > 0;
 }

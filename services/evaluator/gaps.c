@@ -135,9 +135,9 @@ void gaps_log(const struct archived_gap *gap)
 		utc_format(from, (time_ms)gap->blocks.from);
 	log_each(LOG_LEVEL_WARN, "gap",
 		"the history lacks the blocks %llu to %llu, from %s to %s. "
-		"Statements and flight logs may lack lines. To add them from a "
-		"node's backup, stop this evaluator, and run it once with "
-		"--fill BACKUP",
+		"Statements and flight logs may be incomplete. To add the "
+		"blocks from a node's backup, stop this evaluator, and run it "
+		"once with --fill BACKUP",
 		(unsigned long long)gap->blocks.first,
 		(unsigned long long)gap->blocks.last, from,
 		utc_format(until, (time_ms)gap->blocks.until));
@@ -259,11 +259,10 @@ static bool load_before(struct evaluator *evaluator)
 		add_former_keys(evaluator, before->state);
 	else
 		log_error("gap",
-			"the state before block %llu does not load (%s), so "
-			"the "
-			"history lacks the ends of its reservations; start a "
-			"second evaluator with a new data directory, and fill "
-			"that one",
+			"the state before block %llu cannot be loaded (%s), so "
+			"the history does not record how the reservations in "
+			"that state ended; start a second evaluator with a new "
+			"data directory, and run --fill for that evaluator",
 			(unsigned long long)blocks->first, err_name(err));
 	return err == ERR_OK;
 }

@@ -25,22 +25,25 @@ static struct setting settings[] = {
 		true},
 	{"key", "FILE", "key file of the evaluator", NULL, true},
 	{"data", "DIR",
-		"directory of the ledger's state and the history of all "
-		"reservations",
+		"directory that stores the ledger's state and the history of "
+		"all reservations",
 		NULL, true},
 	{"request", "ENDPOINT",
 		"address where clients send queries, like tcp://127.0.0.1:7100",
 		NULL, true},
 	{"announce", "ENDPOINT",
-		"address that clients get from the nodes, like "
-		"tcp://chart.example:7100; needed behind NAT, or if --request "
-		"has the host * (default: --request)"},
-	{"chain", "NAME", "chain of the genesis (default: its first one)"},
+		"address that the nodes advertise to clients, like "
+		"tcp://chart.example:7100; needed behind NAT, or if the host "
+		"in --request is * (default: the address of --request)"},
+	{"chain", "NAME",
+		"chain to use, if the genesis defines several (default: the "
+		"first chain)"},
 	{"fill", "BACKUP",
-		"fill the gaps of the history from BACKUP, a directory that "
-		"`perch-node backup` has written, and exit. More such "
-		"directories may follow; blocks that they lack come from the "
-		"nodes. The exit code is 1 if a gap is left"},
+		"fill the gaps in the history from BACKUP, a directory that "
+		"`perch-node backup` has written, and exit. Further backup "
+		"directories may follow as arguments. Blocks that are in no "
+		"backup are fetched from the nodes. The exit code is 1 if a "
+		"gap remains"},
 	{"log-level", "LEVEL",
 		"lowest level that is logged: debug, info (default), warn or "
 		"error",
@@ -51,10 +54,10 @@ static struct setting settings[] = {
 
 static struct options options = {
 	.program = "perch-evaluator",
-	.doc = "Run the evaluator of a Perch network. It executes every final "
-	       "block again, raises an alarm if the result is not the one "
-	       "that the block names, and answers queries about ports and "
-	       "reservations, with proofs.",
+	.doc = "Run the evaluator of a Perch network. The evaluator is a read "
+	       "replica: it executes every final block again, raises an alarm "
+	       "if its result differs from the result recorded in the block, "
+	       "and answers queries about ports and reservations, with proofs.",
 	.examples =
 		"Examples:\n"
 		"  perch-evaluator --config evaluator.conf\n"
@@ -130,9 +133,9 @@ static void announce(struct evaluator *evaluator, const char *bound)
 		options_refuse(&options, "announce", why);
 	else
 		log_warn("evaluator",
-			"the nodes cannot name this evaluator to clients, "
-			"because %s is no address to connect to. Add the "
-			"setting announce, like tcp://chart.example:7100",
+			"the nodes cannot advertise this evaluator to clients, "
+			"because clients cannot connect to the address %s. Add "
+			"the setting announce, like tcp://chart.example:7100",
 			bound);
 }
 
@@ -189,8 +192,8 @@ static void on_stalled(struct evaluator *evaluator, enum perch_err err)
 	else if (next > 1)
 		log_warn("follow",
 			"no node that answers has block %llu. Start the nodes "
-			"that are down. If the nodes have deleted it, the "
-			"history goes on after a gap",
+			"that are down. If the nodes have deleted the block, "
+			"the history continues after a gap",
 			(unsigned long long)next);
 }
 
@@ -203,8 +206,8 @@ static void check_nodes(struct evaluator *evaluator)
 	if (evaluator->is_ahead && !was_ahead && evaluator->alarm == ERR_OK)
 		log_warn("follow",
 			"most nodes lack block %llu, although it was final. "
-			"All queries are refused until they have it again. If "
-			"the nodes were restored from a "
+			"All queries are refused until the nodes have that "
+			"block again. If the nodes were restored from a "
 			"backup, " ARCHIVE_RESTART,
 			(unsigned long long)chain_tip(evaluator->replay.chain)
 				.height);

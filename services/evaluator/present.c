@@ -113,7 +113,8 @@ static void on_state(struct evaluator *evaluator)
 	set_newest(evaluator, &present->replay);
 	follow(present);
 	log_info("state",
-		"answers from height %llu on, while older blocks are verified",
+		"answering queries from height %llu onwards, while older "
+		"blocks are being verified",
 		(unsigned long long)present->since);
 }
 
@@ -278,7 +279,7 @@ void present_work(struct evaluator *evaluator)
 		log_info("state", "the history is complete%s",
 			archive_since(evaluator->archive) == 1
 				? ""
-				: " but for its gaps");
+				: " except for its gaps");
 		present_close(evaluator);
 	} else if (evaluator->follows) {
 		await_next_block(evaluator);

@@ -31,8 +31,8 @@ static void read_results(struct evaluator *evaluator, struct verify_job *job)
 			continue;
 		log_error("alarm",
 			"block %llu has a transaction that its wallet did not "
-			"sign. Stop granting clearances, and ask the nodes' "
-			"operators who forged it",
+			"sign. Stop granting clearances, and ask the node "
+			"operators to find out who forged the transaction",
 			(unsigned long long)job->items[i].token);
 		evaluator->alarm = ERR_ROOT;
 		break;

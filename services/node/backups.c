@@ -173,9 +173,9 @@ static void print_blocks(const char *path, const struct backup_blocks *blocks)
 	printf("\n");
 
 	if (blocks->aside > 0)
-		printf("the last backup was damaged, or ended with blocks that "
-		       "never became final; its log stays in %s/" BACKUP_ASIDE
-		       "\n",
+		printf("the previous backup was damaged, or ended with blocks "
+		       "that never became final; its log is kept in "
+		       "%s/" BACKUP_ASIDE "\n",
 			path, blocks->aside);
 }
 
@@ -201,8 +201,8 @@ static bool check_current(const struct survey *survey, unsigned chain,
 		warn("the backup may be old: cannot query the nodes. %s",
 			survey->why);
 	else if (is_of_another_network(survey, blocks))
-		warn("the backup belongs to another network than the genesis. "
-		     "Check the settings data and genesis");
+		warn("the backup belongs to a different network than the "
+		     "genesis. Check the settings data and genesis");
 	else if (blocks->tip < newest->height)
 		warn("the backup is old: %s has final blocks up to %llu, and "
 		     "this node %s. Run perch-node doctor",
@@ -213,13 +213,12 @@ static bool check_current(const struct survey *survey, unsigned chain,
 		warn("this node does not answer, so its backups get no new "
 		     "blocks. Start it, or run perch-node doctor");
 	else if (perch_status_number(own, "contradiction") != 0)
-		warn("this node has stopped taking part, so its backups get no "
-		     "new blocks. Run perch-node doctor");
+		warn("this node has stopped taking part in consensus, so its "
+		     "backups get no new blocks. Run perch-node doctor");
 	else if (own->final_height < newest->height)
-		warn("the backup may lack final blocks: %s has them up to "
-		     "%llu, "
-		     "and this node's last ones are not final. Run perch-node "
-		     "doctor",
+		warn("the backup may lack final blocks: %s has final blocks up "
+		     "to %llu, but this node's latest blocks are not final. "
+		     "Run perch-node doctor",
 			newest->node, (unsigned long long)newest->height);
 	else if (lacks_a_quorum(&survey->diagnosis))
 		warn("the backup may be old: most voters do not answer, and "
@@ -264,7 +263,8 @@ static int copy_chain(struct survey *survey, size_t index, const char *to)
 	int error = last_backup_record(from);
 	if (error != 0)
 		warn("the backup is complete, but the node will not report it: "
-		     "cannot write into %s: %s. Let this command write there",
+		     "cannot write into %s: %s. Give this command write access "
+		     "to that directory",
 			from, strerror(error));
 	return EXIT_SUCCESS;
 }
@@ -313,18 +313,19 @@ static bool check_copy(const struct survey *survey, size_t index)
 
 	print_blocks(directory, &blocks);
 	if (is_of_another_network(survey, &blocks))
-		warn("%s belongs to another network than the genesis. Use "
+		warn("%s belongs to a different network than the genesis. Use "
 		     "another backup, or correct the setting genesis",
 			directory);
 	else if (blocks.tip < newest.height)
-		warn("%s runs, and has newer blocks, up to %llu. Do not start "
-		     "this node with the copy: run perch-node rejoin first, "
-		     "or give all nodes a copy of that node's",
+		warn("%s is running, and has newer blocks, up to %llu. Do not "
+		     "start this node with the copy: run perch-node rejoin "
+		     "first, or give all nodes a copy of the running node's "
+		     "data directory",
 			newest.node, (unsigned long long)newest.height);
 	else
 		printf("if all nodes start with this copy, every later block "
-		       "is lost. If the other nodes keep their disks, run "
-		       "perch-node rejoin before the start\n");
+		       "is lost. If the other nodes still have their data, run "
+		       "perch-node rejoin before you start this node\n");
 	return true;
 }
 

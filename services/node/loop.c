@@ -207,9 +207,9 @@ int node_run(struct node *node, int signal_fd)
 			break;
 
 		if (must_leave(node, &removed_since, now)) {
-			log_warn("node",
-				"the authority has taken this node out of the "
-				"network: it stops. Its data can be deleted");
+			log_warn("node", "the authority has taken this node "
+					 "out of the network, so the node "
+					 "stops. Its data can be deleted");
 			break;
 		}
 	}

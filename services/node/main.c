@@ -30,18 +30,21 @@ static struct setting settings[] = {
 	{"genesis", "FILE", "genesis file, which defines the network", NULL,
 		true},
 	{"key", "FILE", "key file of this node", NULL, true},
-	{"data", "DIR", "directory of the blocks and the state", NULL, true},
+	{"data", "DIR", "directory that stores the blocks and the state", NULL,
+		true},
 	{"etcd", "URL...",
-		"address of a member of an etcd cluster; may be repeated. With "
-		"it, the ledger can change to the engine etcd (default if it "
-		"is the first engine: http://127.0.0.1:2379)"},
+		"address of a member of an etcd cluster; may be repeated. The "
+		"node needs this option to use the engine etcd, or to change "
+		"to it later (default if the chain starts with etcd: "
+		"http://127.0.0.1:2379)"},
 	{"etcd-ca", "FILE",
 		"etcd: CA certificate that signs the certificates of etcd's "
 		"members, in PEM (default: the system's CAs)"},
 	{"etcd-cert", "FILE",
 		"etcd: TLS client certificate of this node, in PEM"},
 	{"etcd-key", "FILE", "etcd: private key of --etcd-cert, in PEM"},
-	{"etcd-user", "NAME", "etcd: user that may write below perch/"},
+	{"etcd-user", "NAME",
+		"etcd: user that may write keys with the prefix perch/"},
 	{"etcd-password", "FILE",
 		"etcd: file with the password of --etcd-user"},
 	{"topology", "star|mesh",
@@ -54,11 +57,9 @@ static struct setting settings[] = {
 		"always"},
 	{"miners", "N", "pow: mining threads, 0 to 16 (default: 1)", "1"},
 	{"hash-rate", "N",
-		"pow: limit of all mining threads together, in hashes a "
-		"second; "
-		"they then mine on a busy machine, too (default: 0, which "
-		"takes "
-		"all idle CPU time and no other)",
+		"pow: limit on the total hash rate of all mining threads, in "
+		"hashes per second. With a limit, mining continues under load. "
+		"The default, 0, uses only idle CPU time",
 		"0"},
 	{"request", "ENDPOINT",
 		"address where clients send requests, like "
@@ -73,37 +74,37 @@ static struct setting settings[] = {
 		"try this address of another node first, like "
 		"blue=tcp://192.0.2.1:7003; may be repeated"},
 	{"dns", "HOST:PORT...",
-		"look for the other nodes at all addresses of this host name; "
-		"may be repeated"},
+		"resolve this host name, and look for the other nodes at all "
+		"of its addresses; may be repeated"},
 	{"discover", "SOURCE...",
 		"sources of the other nodes' addresses: command, saved, dns, "
 		"genesis, peers; may be repeated (default: all of them)"},
 	{"evaluator-key", "KEY...",
-		"public key of an evaluator that this node names to clients; "
-		"may be repeated, up to 8 times"},
+		"public key of an evaluator that this node advertises to "
+		"clients; may be repeated, up to 8 times"},
 	{"election", "MS",
 		"shortest election timeout in ms, 10 to 60000 (default: 500)",
 		"500"},
 	{"heartbeat", "MS",
-		"time between two heartbeats of the leader in ms, 1 to 10000, "
-		"well below --election; "
-		"up to three times as long while idle (default: 100)",
+		"interval between the leader's heartbeats in ms, 1 to 10000; "
+		"must be well below --election. An idle leader uses up to "
+		"three times this interval (default: 100)",
 		"100"},
 	{"skew", "MS",
 		"largest tolerated clock skew: how far the time of a block may "
 		"be ahead of this machine's clock, in ms (default: 10000)",
 		"10000"},
 	{"keep-gb", "N",
-		"delete the oldest blocks when all of them take more than N "
-		"GB; 0: keep all (default: keep 24 months while the disk has "
-		"room, and older blocks up to 50 GB or half of the disk). "
-		"With pow, all are kept"},
+		"delete the oldest blocks when all blocks together take more "
+		"than N GB; 0 keeps all blocks. By default, the node keeps the "
+		"last 24 months while the disk has room, and older blocks up "
+		"to 50 GB or half of the disk. With pow, all blocks are kept"},
 	{"keep-blocks", "N",
-		"in place of --keep-gb: keep at least the newest N blocks, and "
-		"delete older ones; 0: keep all"},
+		"instead of --keep-gb: keep at least the newest N blocks, and "
+		"delete older blocks; 0 keeps all blocks"},
 	{"disk-limit", "PERCENT",
-		"refuse new transactions when the disk is this full, in "
-		"percent (default: 90)",
+		"refuse new transactions when disk usage reaches this "
+		"percentage (default: 90)",
 		"90"},
 	{"log-level", "LEVEL",
 		"lowest level that is logged: debug, info (default), warn or "
@@ -115,36 +116,39 @@ static struct setting settings[] = {
 
 static struct options options = {
 	.program = "perch-node",
-	.doc = "Run a node of a Perch network. It orders, validates, stores "
-	       "and publishes reservations of landing pads.\n\n"
-	       "A command prepares, copies or checks the data directory, and "
-	       "ends:\n"
+	.doc = "Run a node of a Perch network. The node orders, validates, "
+	       "stores and publishes reservations of landing pads.\n\n"
+	       "The following commands prepare, copy or check the data "
+	       "directory, and then exit:\n"
 	       "  init        prepare the directory of a node whose key was\n"
-	       "              never used. Run it once, before the first\n"
+	       "              never used. Run init once, before the first\n"
 	       "              start, and never after a disk was lost: a node\n"
 	       "              with an empty directory recovers from the\n"
 	       "              other nodes.\n"
 	       "  restore     accept a backup or another copied directory as\n"
-	       "              the original, when all nodes start from a copy,\n"
-	       "              so that the node need not recover. It prints\n"
-	       "              the age of the copy. The ledger then records "
-	       "the\n"
-	       "              restore, and stops every pad.\n"
-	       "  moved       accept a copied directory as the original, when\n"
-	       "              no node has run since the directories were\n"
-	       "              copied. No block is lost, so no pad is stopped.\n"
-	       "              Never start the old directories again.\n"
-	       "  rejoin      make the node recover from the others at its\n"
-	       "              next start, because its whole disk was rolled\n"
-	       "              back, for example to a VM snapshot\n"
-	       "  backup DIR  copy the directory, also of a running node. If\n"
-	       "              DIR has the last backup, only what is new is\n"
-	       "              copied, and blocks that the node has deleted\n"
-	       "              since stay there. Exit code 1: nothing was\n"
-	       "              copied; 3: the node is down or behind, so the\n"
-	       "              copy may be old\n"
+	       "              the original, so that the node need not\n"
+	       "              recover. Use restore when all nodes start from\n"
+	       "              a copy. It prints the age of the copy. The\n"
+	       "              ledger then records the restore, and stops\n"
+	       "              every pad.\n"
+	       "  moved       accept a copied directory as the original. Use\n"
+	       "              moved only if no node has run since the\n"
+	       "              directories were copied. No block is lost, so\n"
+	       "              no pad is stopped. Never start a node from the\n"
+	       "              old directories again.\n"
+	       "  rejoin      make the node recover from the other nodes at\n"
+	       "              its next start. Use rejoin after the node's\n"
+	       "              whole disk was rolled back, for example to a\n"
+	       "              VM snapshot.\n"
+	       "  backup DIR  copy the data directory to DIR; the node may be\n"
+	       "              running. If DIR contains the previous backup,\n"
+	       "              only new data is copied, and DIR keeps the\n"
+	       "              blocks that the node has since deleted. Exit\n"
+	       "              code 1: nothing was copied; 3: the node is down\n"
+	       "              or behind, so the copy may be out of date.\n"
 	       "  doctor      find out why the node does not start or does\n"
-	       "              not follow the others; this changes nothing",
+	       "              not follow the other nodes. This command\n"
+	       "              changes nothing.",
 	.examples =
 		"Examples:\n"
 		"  perch-node init --config node.conf\n"
@@ -205,7 +209,8 @@ static void check_ports(void)
 			parsed.port == 0)
 			options_refuse(&options, names[i],
 				"other programs cannot find this node without "
-				"a fixed port; use one like tcp://*:7003");
+				"a fixed port; use an address like "
+				"tcp://*:7003");
 	}
 }
 
@@ -445,8 +450,8 @@ static void print_failure(const char *word, enum err err, const char *why)
 	if (err == ERR_EXISTS && strcmp(word, "restore") == 0)
 		fix = ", and it is not a copy that can be restored. Nothing "
 		      "was changed. If this disk was rolled back, run "
-		      "perch-node rejoin before the start; else start the node "
-		      "without a command";
+		      "perch-node rejoin before you start the node; otherwise "
+		      "start the node without a command";
 	else if (err == ERR_EXISTS && strcmp(word, "moved") == 0)
 		fix = ", and it is not a copy of a stopped node's directory. "
 		      "Nothing was changed. For a backup, run perch-node "
@@ -509,8 +514,8 @@ static int run_command(const struct genesis *genesis, const char *word)
 	}
 
 	if (command == REJOIN)
-		printf("this node recovers from the others at its next start. "
-		       "To start all nodes from a backup instead, run "
+		printf("this node recovers from the other nodes at its next "
+		       "start. To start all nodes from a backup instead, run "
 		       "perch-node restore\n");
 	return 0;
 }
@@ -599,7 +604,7 @@ static void restart_process(char **argv)
 	log_flush();
 	execv("/proc/self/exe", argv);
 	log_error("node",
-		"cannot restart itself: %s. Start the node again by hand",
+		"cannot restart itself: %s. Start the node again manually",
 		strerror(errno));
 }
 
@@ -614,8 +619,8 @@ static int run_arguments(struct genesis *genesis)
 
 	if (options.arg_count > 1 && !is_backup) {
 		fprintf(stderr,
-			"perch-node: unexpected argument \"%s\" after %s; name "
-			"the data directory with --data or --config\n",
+			"perch-node: unexpected argument \"%s\" after %s; "
+			"specify the data directory with --data or --config\n",
 			options.args[1], word);
 		return EXIT_USAGE;
 	}

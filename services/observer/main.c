@@ -25,22 +25,24 @@ static struct setting settings[] = {
 	{"key", "FILE",
 		"key file; needed if the genesis admits only enrolled "
 		"observers"},
-	{"chain", "NAME", "chain of the genesis (default: its first one)"},
+	{"chain", "NAME",
+		"chain to use, if the genesis defines several (default: the "
+		"first chain)"},
 	{"chains", NULL, "show only the chains, without the timetable"},
 	{"status", NULL, "print the state of every node once, and exit"},
 	{"may-stop", "NODE",
-		"print whether the network goes on without this node, and exit "
-		"with 0 if it does"},
+		"print whether the network can continue without this node, and "
+		"exit with 0 if it can"},
 	{"keep-disk", NULL,
-		"with --may-stop: the node keeps its blocks, so do not wait "
-		"for "
-		"nodes that fetch old ones"},
+		"with --may-stop: the node's stored blocks will be kept, so it "
+		"may stop even while other nodes are still fetching old "
+		"blocks"},
 	{"follow", "TOPIC",
 		"print only one kind of event, as JSON lines: block, tx, slot, "
 		"chain or status"},
 	{"from", "HEIGHT",
 		"first block to print with --json or --follow (default: the "
-		"next new one)"},
+		"next new block)"},
 	{"json", NULL, "print all events as JSON lines"},
 	{"directory", "DIR",
 		"directory of a demo cluster, to display in the terminal view"},
@@ -56,8 +58,8 @@ static struct setting settings[] = {
 	{"desk", "ADDRESS",
 		"address of the booking desk, to display in the terminal view"},
 	{"publisher", "ENDPOINT",
-		"address where a node publishes, to display in the terminal "
-		"view"},
+		"address where a node publishes events, to display in the "
+		"terminal view"},
 	{"seconds", "N", "stop after N seconds (default: run until stopped)"},
 	{0},
 };
@@ -126,7 +128,7 @@ static void print_notes(struct observer *observer)
 	uint64_t count = model->note_count - observer->printed_notes;
 
 	if (count > MODEL_NOTES_MAX) {
-		output_line("%llu lines are left out; --json has everything",
+		output_line("%llu lines are omitted; --json prints all of them",
 			(unsigned long long)count - MODEL_NOTES_MAX);
 		observer->printed_notes = model->note_count - MODEL_NOTES_MAX;
 	}
@@ -213,8 +215,8 @@ static void check_from(struct observer *observer)
 		return;
 	observer->has_warned_of_from = true;
 	fprintf(stderr,
-		"perch-observer: block %llu is wanted, but the newest final "
-		"block is %llu; %s\n",
+		"perch-observer: block %llu was requested, but the newest "
+		"final block is %llu; %s\n",
 		(unsigned long long)observer->print_from,
 		(unsigned long long)monitor_final_height(monitor),
 		perch_err_text(PERCH_ERR_AHEAD));
@@ -314,8 +316,8 @@ static void choose_view(struct observer *observer)
 		    (is_text && !observer->chains_only)) &&
 		monitor_execute(&observer->monitor, &replay) != ERR_OK)
 		options_refuse(&options, "genesis",
-			"cannot build the ledger's first state from this file; "
-			"use the same genesis as the nodes");
+			"cannot build the ledger's initial state from this "
+			"file; use the same genesis as the nodes");
 	observer->screen = is_text && screen_open();
 }
 
@@ -362,9 +364,9 @@ int main(int argc, char **argv)
 				monitor->model.alarm);
 		if (code == EXIT_SILENCE)
 			fprintf(stderr,
-				"perch-observer: no node answered; are they "
-				"running, is this their genesis, and do they "
-				"admit this key?\n");
+				"perch-observer: no node answered; check that "
+				"the nodes are running, that they use this "
+				"genesis, and that they admit this key\n");
 	}
 
 	monitor_close(monitor);

@@ -24,7 +24,7 @@ static const char *const actions[] = {
 	[PERCH_OP_VACATED] = "reported as empty:",
 	[PERCH_OP_STAYED] = "measured an aircraft still on its pad:",
 	[PERCH_OP_ABORT_TAKE_OFF] = "aborted a take-off:",
-	[PERCH_OP_LEAVE_EARLY] = "moved a take-off forward:",
+	[PERCH_OP_LEAVE_EARLY] = "moved a take-off earlier:",
 	[PERCH_OP_END_FLIGHT] = "ended a flight:",
 	[PERCH_OP_PARKED] = "reported a parked aircraft:",
 	[PERCH_OP_PLACED] = "reported an aircraft on its pad:",
@@ -50,8 +50,8 @@ static const char *const actions[] = {
 	[PERCH_OP_UPGRADE] = "planned an upgrade",
 	[PERCH_OP_REPLACE_KEY] = "replaced a key",
 	[PERCH_OP_SET_PORT] = "changed a port",
-	[PERCH_OP_SET_APPROVALS] = "changed how many authorities must agree",
-	[PERCH_OP_RESET_NODES] = "let one node go on alone",
+	[PERCH_OP_SET_APPROVALS] = "changed the number of required approvals",
+	[PERCH_OP_RESET_NODES] = "reset the network to a single node",
 	[PERCH_OP_EXTEND] = "extended",
 	[PERCH_OP_SET_LOCATION] = "located a port",
 	[PERCH_OP_SET_PAD_POSITION] = "set the position of",
@@ -61,7 +61,7 @@ static const char *const actions[] = {
 	[PERCH_OP_REPORT_RESTORE] = "reported that it was restored",
 	[PERCH_OP_REPORT_OUTAGE] = "reported whether a port is down",
 	[PERCH_OP_SIGNAL_ENGINES] = "reported the engines that it can run",
-	[PERCH_OP_SET_ENGINE] = "planned another engine",
+	[PERCH_OP_SET_ENGINE] = "planned a change of engine",
 	[PERCH_OP_SET_TIME] = "corrected the ledger's time",
 	[PERCH_OP_REGISTER_AIRCRAFT] = "registered an aircraft",
 	[PERCH_OP_WITHDRAW] = "withdrew an approval",
@@ -71,13 +71,13 @@ static const char *const actions[] = {
 	[PERCH_OP_SET_HOURS] = "set the hours",
 	[PERCH_OP_SET_HOLIDAYS] = "changed the holidays of",
 	[PERCH_OP_SET_LOCAL_TIME] = "set the local time of",
-	[PERCH_OP_SET_NOTICE] = "set the notice of a port",
+	[PERCH_OP_SET_NOTICE] = "set a port's cancellation period",
 	[PERCH_OP_REPORT_WEATHER] = "reported the weather at",
 	[PERCH_OP_REPORT_WEATHER_BY_HAND] = "reported the weather by hand at",
 	[PERCH_OP_DESCRIBE_AIRCRAFT] = "described an aircraft",
 	[PERCH_OP_ADD_DEVICE] = "added or changed a device",
 	[PERCH_OP_REMOVE_DEVICE] = "removed a device",
-	[PERCH_OP_END_DEVICES] = "ended devices of a party",
+	[PERCH_OP_END_DEVICES] = "removed a party's recent devices",
 	[PERCH_OP_DESCRIBE_PARTY] = "set a display name and telephone",
 	[PERCH_OP_DESCRIBE_PORT] = "set the display name and telephone of",
 	[PERCH_OP_RENEW_CALENDAR] = "changed the address of its calendar",
@@ -155,7 +155,7 @@ static void write_policy(
 {
 	if (outcome->has_rule)
 		snprintf(out, size, " %s/%s: %s", outcome->port, outcome->rule,
-			outcome->is_price ? "the price has no value"
+			outcome->is_price ? "the price cannot be computed"
 					  : outcome->text);
 	else if (outcome->has_fault)
 		snprintf(out, size, ", %s at byte %u", outcome->fault,

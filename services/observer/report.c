@@ -241,16 +241,17 @@ static bool report_clock(const struct observed_node *node)
 
 	if (differs)
 		fprintf(stderr,
-			"perch-observer: the clock of %s is %llu s %s those of "
-			"the others; it does not lead until it is set\n",
+			"perch-observer: the clock of %s is %llu s %s the "
+			"clocks of the other nodes; that node does not lead "
+			"until its clock is corrected\n",
 			node->name, (unsigned long long)(ahead + behind) / 1000,
 			ahead > 0 ? "ahead of" : "behind");
 
 	if (unconfirmed)
 		fprintf(stderr,
-			"perch-observer: the clock of %s may be far ahead; it "
-			"does not lead until a time service has synchronised "
-			"the clock, or for half a minute\n",
+			"perch-observer: the clock of %s may be far ahead; "
+			"that node does not lead until a time service has "
+			"synchronised the clock, or until 30 s have passed\n",
 			node->name);
 	return !differs && !unconfirmed;
 }
@@ -286,9 +287,9 @@ static bool report_lost_packets(const struct model *model)
 			continue;
 
 		fprintf(stderr,
-			"perch-observer: packets of %llu bytes vanish on the "
-			"way from %s to another node. Run perch-node doctor "
-			"there: it has the fix\n",
+			"perch-observer: packets of %llu bytes are lost on the "
+			"way from %s to another node. Run perch-node doctor on "
+			"the sending node's machine for the fix\n",
 			(unsigned long long)size, node->name);
 		good = false;
 	}
@@ -306,8 +307,9 @@ static bool report_impossible(const struct model *model)
 			continue;
 		fprintf(stderr,
 			"perch-observer: %s reports block %llu, which cannot "
-			"exist, so its report is ignored. Install the release "
-			"of the other nodes there, or replace the node\n",
+			"exist, so its report is ignored. Install the same "
+			"release on that node as on the other nodes, or "
+			"replace the node\n",
 			node->name, (unsigned long long)node->invented);
 		good = false;
 	}
@@ -370,8 +372,8 @@ static void report_limits(const struct model *model)
 				"memory_short") > 0)
 			fprintf(stderr,
 				"perch-observer: %s has too little memory for "
-				"the network's limits; its log says how much "
-				"it needs\n",
+				"the network's limits; the node's log shows "
+				"how much it needs\n",
 				node->name);
 	}
 }
@@ -411,7 +413,9 @@ static void report_advice(const struct monitor *monitor)
 					     : ", ",
 				model->nodes[i].name);
 	}
-	puts(count > 0 ? "." : "Stop no node now; --may-stop NODE says why.");
+	puts(count > 0 ? "."
+		       : "Stop no node now; --may-stop NODE prints the "
+			 "reason.");
 
 	if (progress_explain_protocol(text, progress_protocol(model, network)))
 		puts(text);

@@ -361,10 +361,10 @@ struct result proposal_send(struct wallet *wallet, struct perch_tx *tx)
 		with.blocks = estimate_blocks(wallet, &with.height);
 	const struct perch_proposals *all = ask_proposals(wallet);
 	if (all == NULL) {
-		print_op(wallet_localize(wallet,
-				 "No evaluator lists the proposals. So "
-				 "all keys must give exactly the same "
-				 "times and heights:"),
+		print_op(wallet_localize(
+				 wallet, "No evaluator returned the list of "
+					 "proposals, so all keys must give "
+					 "exactly the same times and heights:"),
 			tx);
 		return first;
 	}
@@ -374,8 +374,8 @@ struct result proposal_send(struct wallet *wallet, struct perch_tx *tx)
 			(void)proposal_withdraw(
 				wallet, tx); /* else it expires */
 		print_op(wallet_localize(wallet,
-				 "The same command was proposed "
-				 "before. This signs that proposal:"),
+				 "The same command was proposed before. Your "
+				 "key signs the existing proposal:"),
 			&other);
 		*tx = other;
 		return wallet_send(wallet, tx);
@@ -384,8 +384,9 @@ struct result proposal_send(struct wallet *wallet, struct perch_tx *tx)
 	with.is_unbounded = true;
 	if (find_older(with, &other, all, tx))
 		print_op(wallet_localize(wallet,
-				 "This earlier proposal is not signed: it is "
-				 "too old, or too far ahead. Its keys can "
+				 "The wallet does not sign this earlier "
+				 "proposal, because it is too old or too far "
+				 "in the future. The keys that signed it can "
 				 "withdraw it, and repeat their command:"),
 			&other);
 	if (!is_proposed || !wallet->has_default_height)
@@ -397,9 +398,10 @@ struct result proposal_send(struct wallet *wallet, struct perch_tx *tx)
 		*tx = other;
 		first = wallet_send(wallet, tx);
 	}
-	print_op(wallet_localize(wallet,
-			 "The other keys must sign before the ledger reaches "
-			 "this height. If they need longer, give a later one:"),
+	print_op(wallet_localize(
+			 wallet, "The other keys must sign before the ledger "
+				 "reaches this height. If they need more time, "
+				 "give a greater height:"),
 		tx);
 	return first;
 }

@@ -54,9 +54,8 @@ struct result closure_send(struct wallet *wallet, struct perch_tx *tx)
 			snprintf(text, sizeof(text),
 				wallet_localize(wallet,
 					"the closure is in force, but %u "
-					"reservations "
-					"are left in it; repeat `close-pad` "
-					"with --number %u"),
+					"reservations still overlap it; repeat "
+					"`close-pad` with --number %u"),
 				sum.left, sum.closure.number);
 			result.text = text;
 			return result;

@@ -18,9 +18,9 @@ int devices_read(struct wallet *wallet, const struct perch_key *key,
 	if (event.type != PERCH_EVENT_PARTY)
 		return wallet_print_failure(wallet, &event);
 	if (!event.party->has_party)
-		return wallet_print_not_found(wallet,
-			"no party has this key; a manager adds a device with "
-			"`perch-wallet add-device`");
+		return wallet_print_not_found(
+			wallet, "no party has this key; a manager can add it "
+				"as a device with `perch-wallet add-device`");
 
 	*out = event.party;
 	return EXIT_GRANTED;
@@ -43,9 +43,8 @@ const struct perch_party_key *devices_find(const struct wallet *wallet,
 			continue;
 		if (found != NULL)
 			wallet_refuse(wallet, word,
-				"several devices have this label; name the "
-				"device by its key from `perch-wallet "
-				"devices`");
+				"several devices have this label; give the "
+				"device's key from `perch-wallet devices`");
 		found = device;
 	}
 
@@ -78,7 +77,7 @@ int64_t devices_read_since(const struct wallet *wallet, const char *name)
 	int64_t since = wallet_time(wallet, name);
 	if (since < 0 || since > perch_now())
 		wallet_refuse_option(wallet, name,
-			N_("expected a time before the theft, like -2h or "
-			   "2026-01-31T08:30, or the word all"));
+			N_("expected a time before the key was stolen, like "
+			   "-2h or 2026-01-31T08:30, or the word all"));
 	return since;
 }

@@ -38,18 +38,19 @@ static void print_summary(const struct wallet *wallet, struct json *json,
 		return;
 	}
 
-	printf(wallet_localize(wallet,
-		       "The rule would have refused %zu of %zu reservations. "
-		       "They would stay. Nothing was sent.\n"),
+	printf(wallet_localize(wallet, "The rule would have refused %zu of %zu "
+				       "reservations. These reservations would "
+				       "stay booked. Nothing was sent.\n"),
 		refused, checked);
 
 	if ((change->fields & (FIELDS_WEATHER | FIELD_BIT(LEAD))) != 0)
 		puts(wallet_localize(wallet,
-			"`lead` and the weather are not known for "
-			"them, so more may be refused."));
+			"`lead` and the weather are unknown for existing "
+			"reservations, so the rule may refuse more of them."));
 	if ((change->fields & (FIELDS_TRAFFIC | FIELD_BIT(WEEK_HOURS))) != 0)
-		puts(wallet_localize(wallet,
-			"Each one was checked as if it had come last."));
+		puts(wallet_localize(
+			wallet, "Each reservation was checked as if it had "
+				"been the last to be booked."));
 }
 
 int policy_try(struct wallet *wallet, const struct clause_change *change)

@@ -52,10 +52,10 @@ int gaps_print_error(const struct wallet *wallet, const char *why,
 		count > 0 && gaps[count - 1].is_restore
 			? wallet_localize(wallet,
 				  "Compare that period with your own records")
-			: wallet_localize(wallet,
-				  "Ask another evaluator, or have them added "
-				  "from a backup with `perch-evaluator "
-				  "--fill`"));
+			: wallet_localize(
+				  wallet, "Ask another evaluator, or have the "
+					  "missing blocks added from a backup "
+					  "with `perch-evaluator --fill`"));
 	return wallet_print_error(wallet, EXIT_UNKNOWN, OLD_BLOCKS, text);
 }
 
@@ -86,8 +86,8 @@ void gaps_warn(
 		if (!gaps[i].is_restore)
 			fprintf(stderr, "%s %s\n",
 				describe(wallet, text, &gaps[i]),
-				wallet_localize(
-					wallet, "Their changes are missing."));
+				wallet_localize(wallet, "The changes in these "
+							"blocks are missing."));
 	}
 }
 

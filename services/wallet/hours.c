@@ -46,8 +46,8 @@ static void warn_of_night(
 			continue;
 		fprintf(stderr,
 			wallet_localize(wallet,
-				"%02d:%02d-%02d:%02d lasts through the night. "
-				"To end on the same day, write %02d:%02d.\n"),
+				"%02d:%02d-%02d:%02d ends on the next day. To "
+				"end on the same day, write %02d:%02d.\n"),
 			from / HOUR, from % HOUR, end / HOUR, end % HOUR,
 			(end + NOON) / HOUR, end % HOUR);
 	}
@@ -84,7 +84,8 @@ static void read_hours(
 	snprintf(text + size, sizeof(text) - size, HOURS_IF "%s", when);
 	if (strlen(text) > EXPRESSION_BYTES_MAX)
 		wallet_refuse(wallet, "--open --when",
-			"together these have more than 508 bytes; shorten one");
+			"these two options together exceed 508 bytes; shorten "
+			"one of them");
 }
 
 /* Return the words that explain hours without a condition. */
@@ -148,8 +149,9 @@ static void check_settings(const struct wallet *wallet)
 	if (has_condition && !wallet->is_dry_run &&
 		wallet_text(wallet, "text") == NULL)
 		wallet_refuse(wallet, "--text",
-			"hours with --when need a message that tells a refused "
-			"operator to whom they apply; give a sentence");
+			"hours with --when need a message that explains to a "
+			"refused operator which requests the hours apply to; "
+			"give a sentence");
 }
 
 /* Hours for different conditions, such as summer and winter, must not replace

@@ -105,8 +105,9 @@ static int check_matches(const struct wallet *wallet,
 			   "give more digits"));
 	if (!only_reads(wallet) && !may_sign(wallet, list))
 		return print_candidates(wallet, list, prefix, "whole_id",
-			N_("the wallet cannot prove that this reservation is "
-			   "live and yours; check it, and give all 32 digits"));
+			N_("the wallet cannot verify that this reservation is "
+			   "live and belongs to you; check the reservation, "
+			   "and give all 32 digits of its id"));
 	return EXIT_GRANTED;
 }
 

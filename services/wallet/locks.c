@@ -46,7 +46,7 @@ bool lock_belongs_to(const struct perch_lock *lock,
 static const char *state_format(const struct perch_lock *lock)
 {
 	if (locked_is_overdue(lock, perch_now()))
-		return N_("its clearance ended at %s, and the port's report is "
+		return N_("the clearance ended at %s, and the port's report is "
 			  "overdue; the staff must look at the pad");
 	return lock->withdrawn == 0
 		       ? N_("it is cleared until %s")

@@ -37,7 +37,8 @@ static int print_not_found(const struct wallet *wallet, int64_t since,
 			"history`");
 	return gaps_print_error(wallet,
 		wallet_localize(
-			wallet, "not found, but it may be in missing blocks"),
+			wallet, "not found, but the reservation may be in "
+				"blocks that the evaluator does not have"),
 		gaps, gap_count);
 }
 
@@ -53,9 +54,10 @@ int lookup_print_not_found(
 int lookup_print_unanswered(const struct wallet *wallet)
 {
 	return wallet_print_error(wallet, EXIT_UNKNOWN, "interrupted",
-		wallet_localize(wallet,
-			"the command was interrupted, or the evaluator gave no "
-			"current answer; nothing was sent, so run it again"));
+		wallet_localize(
+			wallet, "the command was interrupted, or the evaluator "
+				"returned no up-to-date response; nothing was "
+				"sent, so run it again"));
 }
 
 const struct perch_transition *history_next(

@@ -21,7 +21,7 @@ static const char *const groups[COMMAND_GROUPS] = {
 	[GROUP_ASK] = "Queries",
 	[GROUP_CONTROL] = "For controllers and the authority",
 	[GROUP_AUTHORITY] = "For the authority",
-	[GROUP_KEYS] = "Keys, and a new network",
+	[GROUP_KEYS] = "Keys and new networks",
 };
 
 /* The help begins with these commands, in this order. */
@@ -70,15 +70,18 @@ static void help(FILE *file)
 	}
 
 	fprintf(file,
-		"\nRun `perch-wallet help COMMAND` for the options of a "
+		"\n"
+		"Run `perch-wallet help COMMAND` for the options of a "
 		"command.\n\n"
 		"The settings come from --config FILE, or else from the file "
 		"in PERCH_CONFIG,\n"
 		"or else from ~/.config/perch/wallet.conf. --genesis disables "
 		"both defaults.\n\n"
-		"Exit code: 0 granted or done, 1 refused or not found, 2 wrong "
-		"usage,\n3 no answer or outcome unknown.\n\n"
-		"Examples:\n%s",
+		"Exit code: 0 granted or done, 1 refused or not found, 2 usage "
+		"error,\n"
+		"3 no answer or outcome unknown.\n\n"
+		"Examples:\n"
+		"%s",
 		examples);
 }
 

@@ -455,9 +455,10 @@ static bool hint_party(const struct wallet *wallet)
 	if (strcmp(wallet->command->name, "register-aircraft") == 0 &&
 		typed(wallet, "party")[0] == '\0') {
 		snprintf(hint, sizeof(hint), "%s",
-			wallet_localize(wallet,
-				". A device needs the evaluator for this, or "
-				"--party with its company's own key"));
+			wallet_localize(
+				wallet, ". With a device's key, this command "
+					"needs the evaluator, or --party with "
+					"the company's own key"));
 		return true;
 	}
 
@@ -502,15 +503,15 @@ static bool hint_own_key(const struct wallet *wallet)
 	snprintf(hint, sizeof(hint),
 		key->role == PERCH_DEVICE_REPLACED
 			? wallet_localize(wallet, "this key was replaced at "
-						  "%s; use the new one")
+						  "%s; use the new key")
 		: key->role == PERCH_DEVICE_REMOVED
 			? wallet_localize(wallet,
 				  "this device was removed at %s; "
 				  "join again with a new key")
-			: wallet_localize(wallet,
-				  "this device has ended at %s; a "
-				  "manager extends it with "
-				  "`perch-wallet add-device --until`"),
+			: wallet_localize(
+				  wallet, "this device expired at %s; a "
+					  "manager can extend it with "
+					  "`perch-wallet add-device --until`"),
 		wallet_format_time(when, key->until));
 	return true;
 }
@@ -637,9 +638,9 @@ bool names_find_party(
 	if (!write_hint(wallet, &nearest, N_("party")))
 		snprintf(hint, sizeof(hint), "%s",
 			wallet_localize(wallet,
-				". A party's name is not enough here, because "
-				"the nodes' state is too large or too slow to "
-				"download"));
+				". Give the party's key: its name cannot be "
+				"looked up, because the nodes' state is too "
+				"large or too slow to download"));
 	return false;
 }
 
@@ -677,10 +678,10 @@ static _Noreturn void refuse_point(struct wallet *wallet, const char *name)
 	}
 
 	fprintf(stderr, "%s: %s: %s%s\n", wallet->program, name,
-		wallet_localize(wallet,
-			"this is not a valid public key; copy it again "
-			"from `perch-wallet key show FILE`, and never "
-			"the seed of a key file"),
+		wallet_localize(
+			wallet, "this is not a valid public key; copy it again "
+				"from `perch-wallet key show FILE`, and never "
+				"use the seed of a key file"),
 		slip);
 	exit(EXIT_USAGE);
 }

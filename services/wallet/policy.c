@@ -75,8 +75,8 @@ static int64_t read_time(const struct wallet *wallet,
 			: strchr(text, 'T') != NULL &&
 				  strpbrk(strchr(text, 'T'), "Z+-") == NULL)
 		wallet_refuse(wallet, option,
-			"this could be your time or the port's; add the "
-			"offset, as in 2027-01-31T06:00+09:00");
+			"this time could be in your time zone or the port's; "
+			"add the UTC offset, as in 2027-01-31T06:00+09:00");
 
 	bool looks_like_day =
 		strlen(text) == strlen("2027-01-01") && text[4] == '-';
@@ -84,13 +84,15 @@ static int64_t read_time(const struct wallet *wallet,
 		return wallet_time(wallet, name);
 	if (policy == NULL)
 		wallet_refuse(wallet, option,
-			"a day needs the port's local time; give --evaluator, "
-			"or a time like 2026-12-31T15:00:00Z");
+			"a date without a time needs the port's time zone; "
+			"give --evaluator, or a time like "
+			"2026-12-31T15:00:00Z");
 
 	int64_t time = day_begins(policy, text);
 	if (time < 0)
 		wallet_refuse(wallet, option,
-			"this day does not exist; a day is like 2027-01-31");
+			"this date does not exist; write a date like "
+			"2027-01-31");
 	return time;
 }
 
@@ -173,9 +175,10 @@ static void warn_of_share(
 			fprintf(stderr,
 				wallet_localize(wallet,
 					"One operator can use up this limit "
-					"with slots of one second. Give each a "
-					"share, unless another rule does: add "
-					"a condition like `or %s > 4`.\n"),
+					"with slots of one second. Unless "
+					"another rule sets a limit per "
+					"operator, add a condition like `or %s "
+					"> 4`.\n"),
 				field_kinds[share].name);
 	}
 }
@@ -185,9 +188,10 @@ static void warn(const struct wallet *wallet, const struct perch_policy *policy,
 {
 	if ((change->fields & (FIELD_SET(CLASS, MASS) | FIELD_BIT(MOVEMENT))) !=
 		0)
-		fputs(wallet_localize(wallet,
-			      "This can refuse requests that do not state the "
-			      "movement, class or mass that it reads.\n"),
+		fputs(wallet_localize(
+			      wallet, "This expression uses movement, class or "
+				      "mass, so requests that do not state the "
+				      "value can be refused.\n"),
 			stderr);
 
 	if (!policy->has_local_time &&
@@ -221,11 +225,12 @@ static void warn_of_weather(const struct wallet *wallet,
 			continue;
 		fprintf(stderr,
 			wallet_localize(wallet,
-				"%s has not reported `%s` in the last "
-				"hour. Until it does, this rule can "
-				"refuse clearances, also take-offs to "
-				"there. Its controller reports what it "
-				"measures, and logs what it cannot.\n"),
+				"%s has not reported `%s` in the last hour. "
+				"Until it does, this rule can refuse "
+				"clearances, including those for take-offs "
+				"towards this port. The port's controller "
+				"reports the values that it measures, and logs "
+				"the values that it cannot measure.\n"),
 			change->port, field_kinds[i].name);
 	}
 }
@@ -283,12 +288,12 @@ int policy_prepare(struct wallet *wallet, struct clause_change *change,
 const char *policy_help(void)
 {
 	static char text[4096] =
-		"An expression has whole numbers, times like 22:00, the fields "
-		"below, + - * / %, < <= > >= == !=, `and`, `or`, `not` and "
-		"brackets. It has at most 64 numbers, fields and operators. A "
-		"comparison counts 1 if it is true, and else 0. A division "
-		"drops its remainder: for each 15 minutes begun, write (length "
-		"+ 14) / 15.\n\n";
+		"An expression consists of integers, times like 22:00, the "
+		"fields below, + - * / %, < <= > >= == !=, `and`, `or`, `not` "
+		"and brackets. It has at most 64 numbers, fields and "
+		"operators. A comparison has the value 1 if it is true, and 0 "
+		"otherwise. Division discards the remainder: to count "
+		"15-minute periods, rounded up, write (length + 14) / 15.\n\n";
 
 	size_t used = strlen(text);
 	for (size_t i = 0; i < FIELD_COUNT; i++)
@@ -297,14 +302,15 @@ const char *policy_help(void)
 			field_kinds[i].meaning);
 
 	snprintf(text + used, sizeof(text) - used,
-		"\nEach reservation is one movement. A rule must permit every "
+		"\n"
+		"Each reservation is one movement. A rule must permit every "
 		"minute of a window: `minute >= 22:00` also refuses 21:55 to "
 		"22:05. This works only if `minute` is compared with a number "
 		"or a time. Anywhere else, and in a price, `minute` is the "
 		"same as `start`. A request is also refused if the result "
 		"depends on a field that is not known, or on a division by "
-		"zero. `register-aircraft` gives class and mass. "
-		"`report-weather` gives the weather, which prices cannot "
+		"zero. `register-aircraft` sets class and mass. "
+		"`report-weather` sets the weather fields, which prices cannot "
 		"use.\n\n");
 	return text;
 }

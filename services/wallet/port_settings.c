@@ -37,9 +37,10 @@ static bool accept_location(const struct wallet *wallet,
 	}
 
 	fprintf(stderr,
-		wallet_localize(wallet, "This also signs the location that %s "
-					"has set: %.4f,%.4f. If that is wrong, "
-					"correct it with `set-port --at`.\n"),
+		wallet_localize(
+			wallet, "This transaction also signs the location that "
+				"%s has set: %.4f,%.4f. If the location is "
+				"wrong, correct it with `set-port --at`.\n"),
 		port, (double)op.latitude / 1e7 - 90,
 		(double)op.longitude / 1e7 - 180);
 	return true;
@@ -65,22 +66,22 @@ static bool accept_local_time(
 	if (has_changes && !zone_has_clock(&local, now)) {
 		fprintf(stderr,
 			wallet_localize(wallet,
-				"%s has planned changes of its clock that no "
-				"time zone of this machine has.\n"),
+				"%s has daylight-saving dates that match no "
+				"time zone known to this machine.\n"),
 			port);
 		return false;
 	}
 
 	fprintf(stderr,
 		wallet_localize(wallet,
-			"This also signs the local time that %s has "
-			"set: UTC%s%s. If that is wrong, correct it "
-			"with `set-local-time`.\n"),
+			"This transaction also signs the local time that %s "
+			"has set: UTC%s%s. If the local time is wrong, correct "
+			"it with `set-local-time`.\n"),
 		port,
 		policy_format_offset(
 			offset, (unsigned)local_date_at(&local, now).offset),
 		has_changes ? wallet_localize(wallet,
-				      " now, with changes for summer time")
+				      " now, with daylight-saving changes")
 			    : "");
 	return true;
 }

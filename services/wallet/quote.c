@@ -105,10 +105,10 @@ const char *quotes_verdict_text(
 		break;
 	case QUOTE_OTHER_CURRENCY:
 		return wallet_localize(wallet,
-			"the price is in another currency than your limit, "
-			"which is in yen unless it names one; give the limit "
-			"in the port's currency, like 500EUR, or like 500any "
-			"if the ports use different currencies");
+			"the price and your limit are in different currencies "
+			"(a limit without a currency is in yen); give the "
+			"limit in the port's currency, like 500EUR, or like "
+			"500any if the ports use different currencies");
 	case QUOTE_ABOVE_PRICE:
 		if (wallet_text(wallet, "max-price") == NULL)
 			return wallet_localize(wallet,
@@ -121,18 +121,18 @@ const char *quotes_verdict_text(
 	case QUOTE_ABOVE_HOURLY:
 		return wallet_localize(wallet,
 			"an overstay would cost more than your limit; if you "
-			"agree to its rate, give that as --max-hourly");
+			"agree to the hourly rate, give it as --max-hourly");
 	case QUOTE_RISEN:
 		return wallet_localize(wallet,
-			"the price or the notice has risen since the "
-			"quote, so nothing has changed; if you agree "
-			"to the new one, run the command again");
+			"the price or the notice period has increased since "
+			"the quote, so nothing has changed; if you agree to "
+			"the new terms, run the command again");
 	case QUOTE_DECLINED:
 		return wallet_localize(wallet, "you have not agreed to the "
 					       "price, so nothing has changed");
 	case QUOTE_MISSING:
 		return wallet_localize(wallet,
-			"the evaluator has not named the price of the "
+			"the evaluator did not return the price of the "
 			"turnaround, so nothing has changed; try again");
 	}
 	return NULL;
@@ -159,7 +159,8 @@ bool quotes_ask_user(const struct wallet *wallet)
 	char line[64] = "";
 
 	tcflush(STDIN_FILENO, TCIFLUSH);
-	fputs(wallet_localize(wallet, "Sign this price? [y/N] "), stderr);
+	fputs(wallet_localize(wallet, "Agree to this price and sign? [y/N] "),
+		stderr);
 	fflush(stderr);
 
 	int ready;

@@ -9,9 +9,8 @@
 /* The settings of each command that books or changes. */
 #define SETTINGS_PRICE                                                         \
 	{"max-price", "AMOUNT",                                                \
-		"pay at most this, like 500JPY; 500 is in yen, too (default: " \
-		"ask on a "                                                    \
-		"terminal, else pay nothing)"},                                \
+		"pay at most this, like 500JPY; the default currency is yen "  \
+		"(default: ask if run on a terminal, otherwise pay nothing)"}, \
 	{                                                                      \
 		"max-hourly", "AMOUNT",                                        \
 			"pay at most this for an hour of overstay (default: "  \

@@ -51,8 +51,8 @@ bool ready_has_votes(const struct wallet *wallet,
 		wallet_localize(wallet,
 			"this change would stop the network: voters with %zu "
 			"of %zu votes would be up, and %zu are needed; start "
-			"the others first, or see in `perch-observer --status` "
-			"which are behind or do not sign"),
+			"the other voters first; `perch-observer --status` "
+			"shows which voters are behind or do not sign"),
 		up, all, later.needed);
 	return false;
 }
@@ -159,8 +159,8 @@ int ready_wait(struct wallet *wallet, const struct perch_peer *update,
 
 	snprintf(reason, sizeof(reason), "%s",
 		wallet_localize(wallet,
-			"too few voters confirm that the network can go on "
-			"after this change; start the others first"));
+			"too few voters confirm that the network can continue "
+			"after this change; start the other voters first"));
 	for (size_t asked = 1;; asked++) {
 		if (perch_ask_peers(wallet->client, &request) != PERCH_OK ||
 			!wallet_wait(wallet, request, &event))

@@ -39,21 +39,21 @@ struct request_reason {
 };
 
 static const struct request_reason unknown = {"unknown", "unknown",
-	N_("the evaluator has not shown whether a request is open; ask again")};
+	N_("the evaluator did not report whether a request is open; try "
+	   "again")};
 
 /* The codes of request_read_closed. */
 static const struct request_reason closed_reasons[] = {
 	{"closed", "stopped",
-		N_("the request is closed: the port's staff have "
-		   "stopped the "
-		   "pad; request a clearance again after their "
-		   "release")},
+		N_("the request is closed: the port's staff have stopped the "
+		   "pad; request a clearance again after they have released "
+		   "the pad")},
 	{"closed", "aborted",
 		N_("the request is closed: the operator has aborted "
 		   "the take-off")},
 	{"closed", "reassigned",
-		N_("the request is closed: another aircraft has the "
-		   "flight; request a clearance again")},
+		N_("the request is closed: the flight was reassigned to "
+		   "another aircraft; request a clearance again")},
 	{"closed", "cleared", NULL},
 	{"closed", "contingent",
 		N_("the request is closed: the flight did not go as "

@@ -21,8 +21,8 @@ const char *restrictions_pad(const struct wallet *wallet)
 	const char *pad = wallet_text(wallet, "pad");
 
 	if ((pad != NULL) == options_flag(&wallet->options, "all-pads"))
-		wallet_refuse(
-			wallet, "--pad --all-pads", "give one of the two");
+		wallet_refuse(wallet, "--pad --all-pads",
+			"give only one of these two options");
 	return pad;
 }
 
@@ -140,7 +140,8 @@ static void name_stop(const struct wallet *wallet, struct restriction *stop,
 	const char *name = NULL;
 
 	if (is_key(&stop->key, &several))
-		name = wallet_localize(wallet, "a button or several people");
+		name = wallet_localize(
+			wallet, "a stop button or several people");
 	else if (is_key(&stop->key, &port->controller))
 		name = port->name;
 	else if (device != NULL && device->label[0] != '\0')

@@ -180,9 +180,9 @@ static bool check_name(struct roster *roster, const char *name)
 	return (consists_of(name, NAME_BYTES, NAME_BYTES_MAX) &&
 		       name[0] != '-') ||
 	       roster_refuse(roster,
-		       TEXT(roster,
-			       "\"%s\" is not a valid name; use 1 to 32 of a-z "
-			       "A-Z 0-9 _ -, and no - at the start"),
+		       TEXT(roster, "\"%s\" is not a valid name; use 1 to 32 "
+				    "characters from a-z A-Z 0-9 _ -, and do "
+				    "not start with -"),
 		       shown(name));
 }
 
@@ -231,9 +231,9 @@ bool roster_take_key(
 	if (strstr(text, "perch-key ") != NULL || strstr(text, "seed ") != NULL)
 		return roster_refuse(roster, "%s",
 			TEXT(roster,
-				"key= names a secret key; leave it on its "
-				"machine, and name the output of `perch-wallet "
-				"key show FILE` instead"));
+				"key= refers to a secret key; leave the secret "
+				"key on its machine, and give the output of "
+				"`perch-wallet key show FILE` instead"));
 	if (!decode_key(&key, text))
 		return roster_refuse(roster, "%s",
 			TEXT(roster, "key= needs one public key of 64 hex "
@@ -250,7 +250,8 @@ bool roster_take_key(
 		if (key_equal(&roster->parties[i].key, &key))
 			return roster_refuse(roster,
 				TEXT(roster, "line %zu has the same key; a key "
-					     "has one role, so make another"),
+					     "can have only one role, so "
+					     "create another key"),
 				roster->parties[i].line);
 	}
 	entry->key = key;
@@ -357,11 +358,14 @@ static bool read_option(
 	if (value == NULL || strstr(role->options, known) == NULL)
 		return roster_refuse(roster,
 			TEXT(roster, "\"%s\" is not expected; write \"%s\", "
-				     "and then any OPTION=VALUE of:%s"),
+				     "and then any of these options, as "
+				     "OPTION=VALUE:%s"),
 			shown(name), role->example, role->options);
 	if (roster_option(entry, name) != NULL)
 		return roster_refuse(roster,
-			TEXT(roster, "%s= is here twice; remove one"), name);
+			TEXT(roster,
+				"%s= appears twice in this line; remove one"),
+			name);
 	entry->options[entry->option_count++] =
 		(struct roster_option){name, value};
 
@@ -413,9 +417,9 @@ static bool check_pair(struct roster *roster, const struct roster_entry *entry,
 
 	if (strcasecmp(entry->name, old->name) == 0)
 		return roster_refuse(roster,
-			TEXT(roster, "line %zu has the name %s, too; choose "
-				     "another one, and use on=%s to share its "
-				     "machine"),
+			TEXT(roster,
+				"line %zu has the name %s, too; choose another "
+				"name, and use on=%s to share its machine"),
 			old->line, old->name, old->machine);
 	if (strcasecmp(entry->machine, old->machine) == 0 &&
 		strcasecmp(entry->stem, old->stem) == 0)
@@ -427,14 +431,15 @@ static bool check_pair(struct roster *roster, const struct roster_entry *entry,
 		is_loopback(entry) != is_loopback(old))
 		return roster_refuse(roster,
 			TEXT(roster, "nodes on other machines cannot reach %s "
-				     "(see line %zu); write that machine's own "
-				     "address"),
+				     "(see line %zu); write an address that "
+				     "other machines can reach"),
 			is_loopback(old) ? old->host : entry->host, old->line);
 	if (port < old_end && old_port < end && is_on_one_host(entry, old))
 		return roster_refuse(roster,
-			TEXT(roster, "line %zu uses TCP port %u of this host, "
-				     "too (a node takes three in a row); write "
-				     "another one, like %s:%u"),
+			TEXT(roster,
+				"line %zu uses TCP port %u of this host, too "
+				"(a node uses three consecutive ports); choose "
+				"another TCP port, like %s:%u"),
 			old->line, port > old_port ? port : old_port,
 			entry->host, old_end);
 	return true;
@@ -444,8 +449,8 @@ static bool add_entry(struct roster *roster, const struct roster_entry *entry)
 {
 	if (entry->kind == ROSTER_NETWORK && roster->network.line != 0)
 		return roster_refuse(roster,
-			TEXT(roster, "line %zu names the network already; "
-				     "remove one"),
+			TEXT(roster, "line %zu already defines the network; "
+				     "remove one of the two lines"),
 			roster->network.line);
 	if (entry->kind == ROSTER_NETWORK) {
 		roster->network = *entry;
@@ -482,7 +487,7 @@ static bool add_pad(struct roster *roster, const struct roster_pad *pad)
 	if (old != NULL)
 		return roster_refuse(roster,
 			TEXT(roster, "line %zu has the position of this pad "
-				     "already; remove one"),
+				     "already; remove one of the two lines"),
 			old->line);
 	if (roster->pad_count == ROSTER_PADS_MAX)
 		return roster_refuse(roster,
@@ -633,9 +638,9 @@ static bool check_evaluators(struct roster *roster)
 			continue;
 		roster->line = asked->line;
 		return roster_refuse(roster,
-			TEXT(roster,
-				"%s (line %zu) cannot reach %s from another "
-				"machine; write this machine's own address"),
+			TEXT(roster, "%s (line %zu) cannot reach %s from "
+				     "another machine; write an address that "
+				     "other machines can reach"),
 			entry->name, entry->line, asked->host);
 	}
 	return true;
@@ -723,7 +728,7 @@ static bool check_whole(struct roster *roster)
 	       roster_option(&roster->network, "max-faulty") != NULL ||
 	       roster_refuse(roster, "%s",
 		       TEXT(roster, "the number of Byzantine nodes that bft "
-				    "tolerates is fixed for good; add "
+				    "tolerates cannot be changed later; add "
 				    "max-faulty=1, which needs 4 nodes"));
 }
 

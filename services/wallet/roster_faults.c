@@ -49,8 +49,9 @@ static void write_withstood(
 	fprintf(file, TEXT(roster, "  nodes that are down: %zu of %zu\n"),
 		spare_nodes(trust), trust.nodes);
 	fprintf(file,
-		TEXT(roster, "  nodes that lie: %zu of %zu (fixed for good; "
-			     "they may count as down, too)\n"),
+		TEXT(roster, "  Byzantine nodes: %zu of %zu (cannot be changed "
+			     "later; they may also count towards the nodes "
+			     "that are down)\n"),
 		trust.max_faulty, trust.nodes);
 	fprintf(file,
 		TEXT(roster, "  authority keys that are stolen or misused: %zu "
@@ -77,21 +78,23 @@ static void write_node_risks(
 			together);
 
 	if (trust.max_faulty == 0)
-		fputs(TEXT(roster, "  One node that lies, or runs twice: it "
-				   "can give one slot to two operators.\n"
-				   "    Four nodes with max-faulty=1 prevent "
-				   "that.\n"),
+		fputs(TEXT(roster,
+			      "  One node that is Byzantine, or runs twice: it "
+			      "can give one slot to two operators.\n"
+			      "    Four nodes with max-faulty=1 prevent "
+			      "that.\n"),
 			file);
 	else
 		fprintf(file,
-			TEXT(roster, "  %zu nodes that lie together: they may "
-				     "give one slot to two operators.\n"
-				     "    Let no company run that many.\n"),
+			TEXT(roster,
+				"  %zu Byzantine nodes that collude: they may "
+				"give one slot to two operators.\n"
+				"    Let no company run that many nodes.\n"),
 			trust.max_faulty + 1);
 
 	if (trust.max_faulty > 0 && strcmp(trust.engine, "bft") != 0)
-		fputs(TEXT(roster, "  A lying node that stalls the network. "
-				   "engine=bft prevents that.\n"),
+		fputs(TEXT(roster, "  A Byzantine node that stalls the "
+				   "network. engine=bft prevents that.\n"),
 			file);
 	if (strcmp(trust.engine, "etcd") == 0)
 		fputs(TEXT(roster, "  The failure of the etcd cluster: nothing "
@@ -110,9 +113,9 @@ static void write_party_risks(
 			file);
 	else
 		fprintf(file,
-			TEXT(roster,
-				"  %zu authority keys in one hand: they can "
-				"change everything. Keep them apart.\n"),
+			TEXT(roster, "  %zu authority keys held by one person, "
+				     "who can change everything. Keep the keys "
+				     "apart.\n"),
 			trust.approvals);
 	fprintf(file,
 		TEXT(roster, "  %zu of the authority keys lost: no node or key "
@@ -160,9 +163,9 @@ void roster_warn_of_version(FILE *file, const struct roster *roster)
 
 	if (version < PROTOCOL_NEWEST)
 		fprintf(file,
-			TEXT(roster, "Programs of this release cannot fly with "
-				     "protocol version %u. Use it only to test "
-				     "an upgrade.\n"),
+			TEXT(roster, "Programs of this release cannot operate "
+				     "flights with protocol version %u. Use "
+				     "that version only to test an upgrade.\n"),
 			version);
 }
 

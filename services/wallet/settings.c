@@ -28,16 +28,19 @@ static const struct setting common[] = {
 	{"node", "NAME", "name of the node to contact first"},
 	{"evaluator", "KEY@TCP",
 		"public key and address of the evaluator, like "
-		"b1c4...@tcp://127.0.0.1:7100; for failover, several with "
-		"commas (default: those that the nodes name)"},
-	{"chain", "NAME", "chain of the genesis (default: its first one)"},
+		"b1c4...@tcp://127.0.0.1:7100; for failover, list several, "
+		"separated by commas (default: the evaluators that the nodes "
+		"announce)"},
+	{"chain", "NAME",
+		"chain to use, if the genesis defines several (default: the "
+		"first chain)"},
 	{"wait", "STEP",
-		"how far to wait for the transaction: received (on a node's "
-		"disk), ordered (in a block) or final (default)",
+		"the status of the transaction to wait for: received (on a "
+		"node's disk), ordered (in a block) or final (default)",
 		"final"},
 	{"stay", NULL,
-		"with --wait ordered: go on until the transaction is final, "
-		"and report if it is reverted before"},
+		"with --wait ordered: keep waiting until the transaction is "
+		"final, and report if it is reverted in the meantime"},
 	{"timeout", "DURATION",
 		"how long to wait before the outcome is reported as unknown "
 		"(default: 10s); above 60s, the transaction also stays valid "

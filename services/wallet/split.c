@@ -91,9 +91,9 @@ static int print_split(
 	snprintf(text, sizeof(text),
 		wallet_localize(wallet,
 			"%s and %s have different final blocks at height %llu. "
-			"A final block never changes, so the history has split "
-			"or one of them is Byzantine. Rely on no reservation "
-			"until the nodes' operators have found out"),
+			"The ledger has forked, or one of these nodes is "
+			"Byzantine. Do not rely on any reservation until the "
+			"node operators have found the cause"),
 		wallet->network->nodes[one].name,
 		wallet->network->nodes[other].name, (unsigned long long)height);
 	return wallet_print_error(wallet, EXIT_REFUSED, "split", text);

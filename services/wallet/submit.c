@@ -66,8 +66,8 @@ static struct result rejected_result(
 	if (wallet->call.error.err == PERCH_OK) {
 		result.status = wallet->receipt.status.status;
 		result.text = wallet_localize(wallet,
-			"the transaction expired before a block had it, and "
-			"has no effect; run the command again");
+			"the transaction expired before it was included in a "
+			"block, and has no effect; run the command again");
 	}
 	return result;
 }
@@ -83,7 +83,7 @@ static struct result answered_result(const struct wallet *wallet,
 	if (tx_status->status == PERCH_UNKNOWN &&
 		tx_is_in_no_block(tx, tx_status))
 		result.text = wallet_localize(
-			wallet, "no block has the transaction yet");
+			wallet, "the transaction is not in a block yet");
 	return result;
 }
 

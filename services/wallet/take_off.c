@@ -11,11 +11,11 @@ enum { EXIT_WAIT_MS = 5000 };
 static const char *warning_of(const char *failure)
 {
 	if (failure == NULL)
-		return N_(
-			"The aircraft may start. Stay clear. The port has not "
-			"yet measured that it stays; repeat `perch-wallet "
-			"abort` to ask again. If another leg of this aircraft "
-			"has a request, abort that, too.");
+		return N_("The aircraft may start. Stay clear. The port has "
+			  "not yet measured that the aircraft stays on the "
+			  "pad; repeat `perch-wallet abort` to check again. If "
+			  "another leg of this aircraft has a request, abort "
+			  "that leg, too.");
 	if (strcmp(failure, "airborne") == 0)
 		return N_("The aircraft may be in the air. Ask for a clearance "
 			  "to land, or declare an emergency.");

@@ -75,7 +75,8 @@ static _Noreturn void refuse_skipped(const struct wallet *wallet,
 	localtime_r(&before, &last);
 	localtime_r(&after, &next);
 	refuse(wallet, name,
-		N_("this time does not exist, because the clocks here skip it"),
+		N_("this local time does not exist, because the clocks are put "
+		   "forward"),
 		"%Y-%m-%dT%H:%M", &last, &next);
 }
 
@@ -95,7 +96,7 @@ static time_ms find_moment(
 		gmtime_r(&at.early, &first);
 		gmtime_r(&at.late, &second);
 		refuse(wallet, name,
-			N_("the clocks here show this time twice, because they "
+			N_("this local time occurs twice, because the clocks "
 			   "are put back"),
 			"%Y-%m-%dT%H:%M:%SZ", &first, &second);
 	}
@@ -215,12 +216,10 @@ static time_ms find_day(const struct wallet *wallet, const char *name,
 
 	offset_format(full, time, (int)((choice.shown - time) / 60000));
 	snprintf(why, sizeof(why),
-		is_end(name)
-			? wallet_localize(wallet,
-				  "this end is before the start, or more than "
-				  "12 hours after it; correct the time, or "
-				  "give "
-				  "the date, like %s")
+		is_end(name) ? wallet_localize(wallet,
+				       "this end time is before the start, or "
+				       "more than 12 hours after it; correct "
+				       "the time, or give the date, like %s")
 		: rule_of(wallet, name) == DAY_LAST
 			? wallet_localize(wallet, "this time is in the coming "
 						  "hour; give `now`, "
@@ -265,19 +264,19 @@ static bool read_short(const struct wallet *wallet, const char *name,
 	enum day_rule rule = rule_of(wallet, name);
 	if (strcmp(name, "at") == 0)
 		wallet_refuse_value(wallet, name,
-			N_("this could be in the past or in the future; give "
-			   "a date or a sign, like 2026-01-31T08:30 or -10m"));
+			N_("this time could be in the past or in the future; "
+			   "give a date or a sign, like 2026-01-31T08:30 or "
+			   "-10m"));
 	if (changes_reservation(wallet))
 		wallet_refuse_value(wallet, name,
-			N_("this could refer to the present or to the "
+			N_("this value could be relative to now or to the "
 			   "reservation; give the date, like 2026-01-31T20:30, "
 			   "or a sign, like +30m, to count from now"));
 	if (is_duration && strstr(text, "\u65e5") != NULL)
 		wallet_refuse_value(wallet, name,
-			N_("this could be a day of the month or a number of "
-			   "days; give a date or a sign, like "
-			   "2026-01-15T08:30, "
-			   "+15d or -15d"));
+			N_("this value could be a day of the month or a number "
+			   "of days; give a date or a sign, like "
+			   "2026-01-15T08:30, +15d or -15d"));
 	if (is_duration && rule == DAY_LATER_END)
 		wallet_refuse_value(wallet, name,
 			N_("this duration could be relative to now or to "

@@ -234,9 +234,9 @@ static void write_pad(const struct wallet *wallet,
 	else if (reason->cause == UNCLEARED_UNSEEN_EMERGENCY)
 		snprintf(out, size,
 			wallet_localize(wallet,
-				"no port has seen this flight leave, and such "
-				"an emergency of your company holds %s/%s "
-				"already"),
+				"no port has reported this flight's take-off, "
+				"and another emergency of your company without "
+				"a reported take-off already blocks %s/%s"),
 			port, pad->name);
 	else
 		snprintf(out, size, "%s", lock_text(wallet, text, port, pad));

@@ -282,8 +282,8 @@ static void warn_of_sign(const struct wallet *wallet, const char *name)
 		fprintf(stderr,
 			wallet_localize(wallet,
 				"%s: TZ: \"%s\" means the offset %+03ld:00, "
-				"because TZ counts to the west; better give a "
-				"zone like Asia/Tokyo\n"),
+				"because positive values in TZ are west of "
+				"UTC; use a zone like Asia/Tokyo instead\n"),
 			wallet->program, name, -west);
 }
 

@@ -26,7 +26,7 @@ const char *err_text(enum err err)
 		ERR_LIST(X)
 #undef X
 	}
-	return "an error without a name";
+	return "an unknown error";
 }
 
 enum again err_again(enum err err)

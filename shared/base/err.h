@@ -45,11 +45,12 @@ enum again {
 		N_("this key is not enrolled, or its role does not permit "    \
 		   "this; use another key, or ask the authority"))             \
 	X(REPLAY, "replay", NEVER,                                             \
-		N_("this id was used with other content; choose a new id"))    \
+		N_("this id was already used with different content; choose "  \
+		   "a new id"))                                                \
 	X(EXPIRED, "expired", OTHER_NODE,                                      \
-		N_("valid-until (in milliseconds) is past, or more than 5 "    \
-		   "minutes ahead; compare this clock with the node's, then "  \
-		   "sign again"))                                              \
+		N_("valid-until (in milliseconds) is in the past, or more "    \
+		   "than 5 minutes ahead; compare this clock with the "        \
+		   "node's, then sign again"))                                 \
 	X(BUSY, "busy", LATER,                                                 \
 		N_("overloaded or rate-limited; try again later"))             \
 	X(FULL, "full", LATER,                                                 \
@@ -57,9 +58,11 @@ enum again {
 	X(NOT_FOUND, "not_found", OTHER_NODE,                                  \
 		N_("this name or id was not found; correct it, or ask "        \
 		   "another node"))                                            \
-	X(EXISTS, "exists", NEVER, "this name is taken; use another")          \
+	X(EXISTS, "exists", NEVER,                                             \
+		"this name is already in use; choose another name")            \
 	X(PARENT, "parent", NEVER,                                             \
-		"the block does not follow the tip; fetch its ancestors")      \
+		"the block does not extend the chain's tip; fetch its "        \
+		"ancestors")                                                   \
 	X(ROOT, "root", NEVER,                                                 \
 		"a Merkle root does not match its data; do not trust the "     \
 		"sender")                                                      \
@@ -80,8 +83,8 @@ enum again {
 		"the address or database is in use by another process; stop "  \
 		"that process, or use another address or database")            \
 	X(TIMEOUT, "timeout", LATER,                                           \
-		N_("no answer in time; try again, but look up a sent "         \
-		   "transaction by its id first"))                             \
+		N_("the request timed out; try again, but if it sent a "       \
+		   "transaction, first look up the transaction by its id"))    \
 	X(UNREACHABLE, "unreachable", OTHER_OR_LATER,                          \
 		N_("no connection to the peer; check that it is running, its " \
 		   "address, and the firewall"))                               \
@@ -97,28 +100,28 @@ enum again {
 	X(CHAIN, "chain", NEVER,                                               \
 		N_("this network has no such chain; see its genesis"))         \
 	X(TEXT, "text", NEVER,                                                 \
-		N_("a text has invisible characters; remove them"))            \
+		N_("a text contains invisible characters; remove them"))       \
 	X(RESET, "reset", NEVER,                                               \
 		N_("a node reports that the authority has reset the network "  \
-		   "to this node alone; ask the authority, and copy its file " \
-		   "GENESIS.members beside this genesis"))                     \
+		   "to that node alone; confirm this with the authority, and " \
+		   "copy its file GENESIS.members next to this genesis"))      \
 	X(WAITS, "waits", LATER,                                               \
-		N_("a query of this connection waits for the next block "      \
-		   "already; read its answer first, or use another "           \
+		N_("a query on this connection is already waiting for the "    \
+		   "next block; read its response first, or use another "      \
 		   "connection"))                                              \
 	X(RESTORED, "restored", NEVER,                                         \
-		N_("a quorum has signed another block in place of a final "    \
-		   "one: the nodes were restored from a backup, were reset, "  \
-		   "or are Byzantine; ask their operators, then start this "   \
-		   "program again"))                                           \
+		N_("a quorum has signed a different block in place of a "      \
+		   "final block: the nodes were restored from a backup, were " \
+		   "reset, or are Byzantine; ask the node operators, then "    \
+		   "restart this program"))                                    \
 	X(AHEAD, "ahead", LATER,                                               \
-		N_("the height to read from is above the end of the chain: "   \
-		   "it "                                                       \
-		   "belongs to another network, or the nodes were restored "   \
-		   "from a backup; read from a lower height, or wait"))        \
+		N_("the requested height is above the end of the chain: the "  \
+		   "height belongs to another network, or the nodes were "     \
+		   "restored from a backup; read from a lower height, or "     \
+		   "wait"))                                                    \
 	X(FORKED, "forked", NEVER,                                             \
-		"this client was opened before a fork, and belongs to the "    \
-		"parent process; close it, and open a new one")
+		"this client was opened before fork(), and belongs to the "    \
+		"parent process; close it, and open a new client")
 
 enum err {
 #define X(name, word, again, text) ERR_##name,

@@ -128,9 +128,8 @@ const char *read_text(struct perch_job *job, const char *name,
 		return "";
 	if (!text_is_utf8(text) || memchr(text.data, '\0', text.size) != NULL) {
 		job_refuse(job,
-			"%s: a string with half a character (a lone "
-			"surrogate), "
-			"or with NUL",
+			"%s: the string contains a lone surrogate or a NUL "
+			"character",
 			name);
 		return "";
 	}
@@ -181,10 +180,10 @@ void read_hex(struct perch_job *job, const char *name,
 	if (perch_unhex(out, size, digits) == PERCH_OK)
 		return;
 	if (is_text)
-		job_refuse(job, "%s: '%.*s', not %zu hex digits", name,
+		job_refuse(job, "%s: '%.*s' is not %zu hex digits", name,
 			QUOTED_MAX, digits, 2 * size);
 	else
-		job_refuse(job, "%s: %s, not %zu hex digits", name,
+		job_refuse(job, "%s: got %s, but expected %zu hex digits", name,
 			value != NULL ? describe(value) : "nothing", 2 * size);
 }
 
@@ -241,7 +240,7 @@ const char *arg_path(struct perch_job *job, const char *name)
 	struct view path =
 		read_bytes(job, name, arg(job, name), 0, FILE_PATH_MAX);
 	if (memchr(path.data, '\0', path.size) != NULL)
-		job_refuse(job, "%s: a path with NUL", name);
+		job_refuse(job, "%s: the path contains a NUL character", name);
 
 	char *copy = msgpack_zone_malloc(job->unpacked.zone, path.size + 1);
 	CHECK(copy != NULL);
@@ -331,7 +330,7 @@ bool arg_reservation(
 	 * present state and can undo a colleague's decision. */
 	if (out->state == PERCH_NONE)
 		job_refuse(job,
-			"%s: a record without a valid state; give a whole "
+			"%s: the record has no valid state; give a whole "
 			"Reservation, or only its id",
 			name);
 	out->movement =

@@ -45,7 +45,7 @@ static void refuse_field(
 	}
 	if (job_is_valid(job))
 		call_fail(&job->call, PERCH_INVALID, "type",
-			"no field %.60s, only %s", name, names);
+			"no field %.60s; the fields are %s", name, names);
 }
 
 static void check_names(struct perch_job *job, const struct schema_rule *rule,
@@ -72,8 +72,8 @@ static struct view read_aircraft(struct encoder *self, const char *name,
 		return view_text(room->text);
 	if (!self->is_report || strlen(typed) > AIRCRAFT_ID_MAX)
 		job_refuse(self->job,
-			"%s: '%s', not 1 to 32 letters A to Z and digits", name,
-			typed);
+			"%s: '%s' is not 1 to 32 letters A to Z and digits",
+			name, typed);
 	return view_text(typed);
 }
 
@@ -189,7 +189,7 @@ static void add_operation(
 
 	if (pair->type != MSGPACK_OBJECT_ARRAY || pair->via.array.size != 2 ||
 		pair->via.array.ptr[1].type != MSGPACK_OBJECT_MAP) {
-		job_refuse(job, "an operation is a pair: (name, fields)");
+		job_refuse(job, "an operation must be a pair: (name, fields)");
 		return;
 	}
 	snprintf(name, sizeof(name), "op_%s",

@@ -239,8 +239,9 @@ static void attach(struct perch_job *job, struct perch_object *object)
 	if (object->type == &client_type)
 		return;
 	if (object->process != job->process) {
-		job_refuse(job, "this object belongs to the process that has "
-				"opened it; open it again after a fork");
+		job_refuse(job,
+			"this object belongs to the process that has opened "
+			"it; open it again in the child process after a fork");
 		return;
 	}
 

@@ -319,8 +319,8 @@ const char *bus_bind_text(enum err err, const char *endpoint)
 	if (why != NULL)
 		return why;
 	if (err == ERR_CONFIG)
-		return "that is not an address of this machine; tcp://*:PORT "
-		       "means all of them";
+		return "that is not an address of this machine; use "
+		       "tcp://*:PORT to listen on all of its addresses";
 	return err_text(err);
 }
 

@@ -4,21 +4,24 @@
 #include <stdio.h>
 
 static const char *const texts[] = {
-	[FAILURE_CLIENT_KEY] = "its key is not enrolled here; enrol it, or "
-			       "correct its settings",
-	[FAILURE_SERVER_KEY] = "it expects another key of this server, or is "
-			       "not a Perch client; correct its settings",
-	[FAILURE_NO_CURVE] = "it does not use CURVE, or left after the "
+	[FAILURE_CLIENT_KEY] = "its key is not enrolled in this network; enrol "
+			       "the key, or correct the client's settings",
+	[FAILURE_SERVER_KEY] =
+		"it expects another key of this server, or is not a Perch "
+		"client; correct the client's settings",
+	[FAILURE_NO_CURVE] = "it does not use CURVE, or closed after the "
 			     "greeting; set CURVE_SERVERKEY and a key pair on "
 			     "its socket (schemas/protocol.md, section 3)",
-	[FAILURE_PLACES] = "too many clients without an enrolled key are "
-			   "connected; enrol its key, or let it retry",
-	[FAILURE_CONNECTIONS] = "its key has too many connections. Make its "
-				"program reuse one connection",
+	[FAILURE_PLACES] =
+		"too many clients without an enrolled key are connected; enrol "
+		"this client's key, or let the client retry",
+	[FAILURE_CONNECTIONS] = "its key has too many connections. Make the "
+				"client reuse one connection",
 	[FAILURE_FULL] = "this server has reached its connection limit; raise "
 			 "its LimitNOFILE to 262144, or add a server",
-	[FAILURE_FRAMES] = "it sends messages of many frames, as no node does. "
-			   "If it is a node of this network, replace it",
+	[FAILURE_FRAMES] =
+		"it sends messages of many frames, which a correct node never "
+		"does. If it is a node of this network, replace it",
 };
 
 void failures_add(struct handshake_failures *failures, struct ip address,

@@ -451,8 +451,8 @@ static bool find_unknown_place(struct proxy *proxy, const struct client *fresh)
 		return false;
 	client_disconnect(proxy, others[chosen],
 		"is disconnected: clients without an enrolled key are at their "
-		"connection limit, and it, or its IPv6 network, has the most; "
-		"enrol its key");
+		"connection limit, and this address or IPv6 network has the "
+		"most; enrol its key");
 	return true;
 }
 

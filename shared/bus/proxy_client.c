@@ -381,13 +381,13 @@ static void limit_unread(struct proxy *proxy)
 	if (proxy->unread_unknown > PROXY_UNREAD_ALL_UNKNOWN)
 		client_disconnect(proxy, slowest(proxy, UNKNOWN),
 			"is disconnected: clients without an enrolled key have "
-			"too many unread answers, and it has the most; it must "
-			"read faster");
+			"too many unread answers, and this client has the "
+			"most; it must read faster");
 	else if (proxy->unread > PROXY_UNREAD_ALL)
 		client_disconnect(proxy, slowest(proxy, ENROLLED),
 			"is disconnected: the buffer for all clients' unread "
-			"answers is full, and it has the most; it must read "
-			"faster");
+			"answers is full, and this client has the most; it "
+			"must read faster");
 }
 
 /* Send the greeting of libzmq's CURVE server: signature, version and mechanism

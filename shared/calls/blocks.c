@@ -182,7 +182,8 @@ bool perch_next_block(struct perch_call *call, struct perch_stream *stream,
 
 	if (stream->height == 0)
 		return call_fail(call, PERCH_INVALID, "length",
-			"height: the first block has the height 1");
+			"height: must be at least 1, the height of the first "
+			"block");
 	if (!stream->is_following && !follow(call, stream))
 		return false;
 
@@ -211,7 +212,8 @@ bool perch_next_block(struct perch_call *call, struct perch_stream *stream,
 	if (has_stalled)
 		unfollow(call, stream);
 	else
-		call_fail(call, PERCH_NO_ANSWER, "idle", "no block has come");
+		call_fail(
+			call, PERCH_NO_ANSWER, "idle", "no block has arrived");
 	explain_silence(call);
 	return false;
 }

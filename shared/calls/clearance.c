@@ -57,8 +57,9 @@ static bool send_probe(struct exchange *self,
 	self->decisive = 0;
 	self->call->transaction_size = 0;
 	return call_fail(self->call, PERCH_NO_ANSWER, error->code,
-		N_("neither an evaluator nor the ledger has shown the "
-		   "reservation, so nothing was requested; ask again"));
+		N_("the reservation could not be read from an evaluator or the "
+		   "ledger, so nothing was requested; request the clearance "
+		   "again"));
 }
 
 bool exchange_probe(struct exchange *self, struct perch_reservation *shown)

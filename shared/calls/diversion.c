@@ -147,7 +147,7 @@ static bool search_place(struct asking *asking, void *context)
 		diversion_pick(&self->list, alternate, self->wishes);
 	if (place == NULL)
 		return call_fail(asking->call, PERCH_REFUSED, "not_found",
-			"the evaluator has found no place");
+			"the evaluator has found no landing place");
 
 	*self->out = (struct diversion_place){0};
 	if (place == alternate)
@@ -183,8 +183,8 @@ bool diversion_find(struct perch_call *call,
 		return is_found;
 	return call_fail(call, PERCH_REFUSED, "no_place",
 		"no such place is usable, free and within the price limit, or "
-		"the aircraft is not known to be in the air; keep waiting, "
-		"name another place, or declare an emergency");
+		"the ledger does not show the aircraft in the air; keep "
+		"waiting, choose another place, or declare an emergency");
 }
 
 bool perch_divert(struct perch_call *call, const struct perch_reservation *seen,
@@ -205,8 +205,8 @@ bool perch_divert(struct perch_call *call, const struct perch_reservation *seen,
 		landing->version != seen->version &&
 		!sighting_may_go_around(&former, landing))
 		return call_fail(call, PERCH_REFUSED, "version",
-			"the landing has changed; read it again, and choose "
-			"again");
+			"the landing has changed; read the landing again, and "
+			"choose a place again");
 
 	if (!diversion_find(call, landing, to, &wishes, &place) ||
 		!exchange_go_around(&(struct exchange){call}, &present,

@@ -42,8 +42,8 @@ bool perch_read_height(struct perch_call *call, uint64_t *out)
 bool asking_reject(struct asking *self, const char *what)
 {
 	return call_fail(self->call, PERCH_UNPROVED, "root",
-		N_("the evaluator sent %s; tell its owner, and use another "
-		   "one"),
+		N_("the evaluator sent %s; report this to its owner, and use "
+		   "another evaluator"),
 		what);
 }
 
@@ -71,9 +71,10 @@ bool asking_await(struct asking *self, enum perch_err err,
 		return false;
 	if (event->err == PERCH_ERR_CONFIG)
 		return call_fail(self->call, PERCH_INVALID, "config",
-			N_("this call needs an evaluator, and the nodes name "
-			   "none. They need the setting evaluator-key; or give "
-			   "the client an evaluator, as KEY@tcp://host:port"));
+			N_("this call needs an evaluator, but the nodes "
+			   "advertise none. Add the setting evaluator-key to "
+			   "the nodes, or give the client an evaluator, as "
+			   "KEY@tcp://host:port"));
 
 	bool has_changed = self->evaluator >= 0 &&
 			   self->evaluator != (int)event->evaluator;
@@ -82,9 +83,10 @@ bool asking_await(struct asking *self, enum perch_err err,
 		return asking_reject(self, event->failure->text);
 	if (!has_answer && event->node != PERCH_EVALUATOR)
 		return asking_postpone(
-			self, "no node has the block of its proof");
+			self, "no node has the block that its proof refers to");
 	if (has_answer && has_changed)
-		return asking_postpone(self, "another one has taken over");
+		return asking_postpone(
+			self, "another evaluator has taken over");
 	return has_answer;
 }
 

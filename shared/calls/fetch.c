@@ -87,7 +87,7 @@ static bool add_next_page(struct fetching *self, struct fact_query *query)
 {
 	if (++query->pages == PAGES_MAX)
 		return call_fail(self->fetcher->call, PERCH_NO_ANSWER, "behind",
-			"the evaluator's list does not end; use another "
+			"the evaluator's list has too many pages; use another "
 			"evaluator");
 	add_query(self, *query);
 	return true;

@@ -202,8 +202,8 @@ bool fetch_retry(struct fetcher *self)
 
 	if (proof.is_known && proof.height > list.height)
 		call_fail(call, PERCH_NO_ANSWER, "busy",
-			N_("the timetable changed while it was being verified; "
-			   "try again"));
+			N_("the list of reservations changed while it was "
+			   "being verified; try again"));
 	else if (!perch_evaluator_at(call->client, ++self->failures, &other))
 		return false;
 	if (++self->tries == TRIES_MAX)

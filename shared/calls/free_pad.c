@@ -92,6 +92,6 @@ bool free_pad_choose(struct perch_call *call, const char *port, int64_t start,
 	free(found);
 
 	return has_pad || call_fail(call, PERCH_REFUSED, "not_found",
-				  N_("no pad of this port is open then; choose "
-				     "another time"));
+				  N_("no pad of this port is open at that "
+				     "time; choose another time"));
 }

@@ -10,9 +10,9 @@
 enum { VERSION_TRIES = 3 };
 
 static const char just_begun[] =
-	"the landing's window has just begun, perhaps with a colleague's "
-	"emergency, which this call would end; if you still want that, repeat "
-	"the call in a few seconds";
+	"the landing's window has just begun, perhaps because a colleague "
+	"declared an emergency, and this call would end that emergency; if you "
+	"still want to proceed, repeat the call in a few seconds";
 
 /* Return the last refusal if it shows a newer version that may be taken. */
 static const struct perch_outcome *newer_version(

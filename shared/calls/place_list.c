@@ -256,7 +256,7 @@ static bool search_list(struct asking *asking, void *context)
 		has_priced_place(self->list))
 		return self->is_whole;
 	return call_fail(asking->call, PERCH_REFUSED, "not_found",
-		"the evaluator has found no place");
+		"the evaluator has found no landing place");
 }
 
 bool place_list_read(struct perch_call *call, struct place_list *out,

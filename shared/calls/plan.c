@@ -127,8 +127,9 @@ static bool take_request(
 
 	if (!is_valid(request))
 		return call_fail(self->call, PERCH_INVALID, "encoding",
-			"the request for a plan has no flight, or a port, time "
-			"or price limit that is not valid; correct it");
+			"the request for a plan has no flight, or has an "
+			"invalid port, time or price limit; correct the "
+			"request");
 
 	self->request.action = actions[request->action];
 	if (request->action == PERCH_PLAN_BOOK)
@@ -380,7 +381,7 @@ static bool check_operations(
 	return verdict == BOUNDS_KEPT ||
 	       call_fail(self->call, PERCH_UNPROVED, "excess",
 		       "the planner's plan %s, so nothing was signed; if this "
-		       "happens again, tell the planner's owner",
+		       "happens again, report it to the planner's owner",
 		       bounds_text(verdict));
 }
 
@@ -390,9 +391,9 @@ static bool fail_with_quote(
 	struct perch_outcome *outcome = &call->error.outcome;
 
 	call_fail(call, PERCH_REFUSED, "price",
-		"the plan can cost %llu %s more, with %llu for an hour of "
-		"overstay and %lld min of notice; check the quote, and raise "
-		"the price limit",
+		"the plan can cost %llu %s more, with an overstay rate of %llu "
+		"per hour and a cancellation period of %lld min; check the "
+		"quote, and raise the price limit",
 		(unsigned long long)quote->price, quote->currency,
 		(unsigned long long)quote->hourly,
 		(long long)(quote->notice / LOCAL_MINUTE_MS));

@@ -132,8 +132,8 @@ bool planning_make(struct planning *self)
 	if (verdict == PLAN_NOT_LIVE)
 		return call_fail(&self->call, PERCH_REFUSED, "state",
 			N_("this flight has ended or is on a waiting list, so "
-			   "nothing has changed; name the first flight that is "
-			   "still booked"));
+			   "nothing has changed; specify the first flight that "
+			   "is still booked"));
 	return is_made;
 }
 

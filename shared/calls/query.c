@@ -73,7 +73,8 @@ static bool ask_node(struct perch_call *call, const struct raw_query *query)
 		return false;
 	return take_answer(call->client, query->out) ||
 	       call_fail(call, PERCH_UNPROVED, "encoding",
-		       "the node sent a malformed answer; tell its owner");
+		       "the node sent a malformed answer; report this to the "
+		       "node's operator");
 }
 
 static bool ask_tx(struct perch_call *call, const struct raw_query *query)

@@ -282,12 +282,12 @@ static bool fail_price(struct perch_call *call, enum quote_verdict verdict,
 	size_t index, const struct perch_outcome *quote)
 {
 	static const char *const texts[] = {
-		[QUOTE_AGREED] = "this operation cannot name a price",
+		[QUOTE_AGREED] = "this operation cannot carry a price",
 		[QUOTE_OTHER_CURRENCY] =
-			"the price is in another currency than the budget",
+			"the price is in a different currency than the budget",
 		[QUOTE_ABOVE_PRICE] = "the price is above the budget",
 		[QUOTE_ABOVE_HOURLY] =
-			"the rate of an overstay is above the budget",
+			"the hourly rate for an overstay is above the budget",
 		[QUOTE_RISEN] = "the price has risen since the quote",
 		[QUOTE_DECLINED] = "the program has declined the quote",
 		[QUOTE_MISSING] = "the evaluator has not quoted the turnaround",
@@ -339,8 +339,9 @@ bool perch_transact_within(struct perch_call *call, struct perch_tx *tx,
 		strlen(currency) >= CURRENCY_SIZE ||
 		larger(budget->max_price, budget->max_hourly) > PERCH_PRICE_ANY)
 		return call_fail(call, PERCH_INVALID, "config",
-			"this call needs PERCH_ALL, no file, a valid currency, "
-			"and limits up to PERCH_PRICE_ANY");
+			"this call needs the mode PERCH_ALL, no transaction "
+			"file, a valid currency, and price limits of at most "
+			"PERCH_PRICE_ANY");
 
 	/* This is too large for the stack of a thread. */
 	struct {

@@ -12,8 +12,8 @@ static bool check_verdict(struct perch_call *call, enum perch_err err)
 		return true;
 	if (err == PERCH_ERR_TIMEOUT)
 		return call_fail(call, PERCH_NO_ANSWER, "timeout",
-			N_("too few voters answer, or agree; check that the "
-			   "nodes are up"));
+			N_("too few voters answer, or their answers differ; "
+			   "check that the nodes are up"));
 	if (err == PERCH_ERR_NOT_FOUND)
 		return call_fail(call, PERCH_REFUSED, "not_found",
 			N_("no live reservation has this id; check the id and "

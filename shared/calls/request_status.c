@@ -22,15 +22,19 @@ static const struct {
 	{"none", "no clearance was requested"},
 	{"waiting", "the port has not answered yet"},
 	{"cleared", "the port has answered with a clearance"},
-	{"stopped", "a stop of the pad has ended the request; ask again"},
+	{"stopped", "a stop of the pad has ended the request; request a "
+		    "clearance again"},
 	{"aborted", "the operator has aborted the take-off"},
 	{"contingent", "the flight did not go as planned"},
 	{"ended", "the reservation has ended"},
-	{"moved", "the window or the pad has changed; ask again"},
-	{"reassigned", "another aircraft has the flight; ask again"},
-	{"movement", "the aircraft has taken off or landed since; ask again"},
+	{"moved",
+		"the window or the pad has changed; request a clearance again"},
+	{"reassigned", "the flight was reassigned to another aircraft; request "
+		       "a clearance again"},
+	{"movement", "the aircraft has taken off or landed since the request; "
+		     "request a clearance again"},
 	{"withdrawn", "the request or its clearance has ended; check the "
-		      "aircraft, and ask again"},
+		      "aircraft, and request a clearance again"},
 	{"emergency", "the flight is in an emergency; wait for the clearance "
 		      "of its landing"},
 	{"landed", "the port has reported the landing; if the aircraft is "
@@ -131,8 +135,8 @@ static void set_locked(struct perch_request_status *out,
 	}
 	add_to_text(out, ", whose clearance ended at ");
 	add_time_of_day(out, lock->withdrawn);
-	add_to_text(out, ". The port must report that it no longer moves; if "
-			 "that takes minutes, call the port");
+	add_to_text(out, ". The port must report that this aircraft is no "
+			 "longer moving; if that takes minutes, call the port");
 }
 
 /* ---- open requests ---- */
@@ -342,7 +346,7 @@ static bool read_with_port(struct perch_call *call, const struct perch_id *id,
 			return true;
 		}
 		call_fail(call, PERCH_NO_ANSWER, "behind",
-			"the reservation has just moved; ask again");
+			"the reservation has just moved; try again");
 	} while (call_may_retry(call));
 	return false;
 }

@@ -65,7 +65,8 @@ bool transitions_read(struct asking *asking, const struct perch_id *id,
 		if (out->count > CHANGES_MAX ||
 			(out->count > 0 && call_is_late(asking->call)))
 			return asking_postpone(
-				asking, "its history does not end");
+				asking, "its history is too long, or was not "
+					"downloaded in time");
 		if (!asking_await(asking,
 			    perch_history(asking->call->client, id, NULL, NULL,
 				    after, &request),
@@ -214,7 +215,7 @@ static bool read_booked_ports(struct asking *asking,
 
 	*out = (struct booked_ports){0};
 	if (claimed->height == 0)
-		return asking_reject(asking, "a booking in no block");
+		return asking_reject(asking, "a booking without a block");
 	if (!certified_block_read(call, claimed->height, &block))
 		return call->error.kind == PERCH_REFUSED &&
 		       (claimed->height <= call_memory(call)->final_height ||
@@ -233,7 +234,7 @@ static bool read_booked_ports(struct asking *asking,
 		memcpy(out->names[1], op.alternate_port, sizeof(out->names[1]));
 		return true;
 	}
-	return asking_reject(asking, "a booking that its block does not have");
+	return asking_reject(asking, "a booking that is not in its block");
 }
 
 /* Return the booked ports, and then those of the history. */

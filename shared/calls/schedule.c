@@ -134,7 +134,8 @@ static bool read_page(struct asking *asking, struct perch_schedule *out,
 	uint64_t request;
 
 	if (call_is_late(asking->call))
-		return asking_postpone(asking, "its timetable does not end");
+		return asking_postpone(asking, "the download of its timetable "
+					       "has not finished in time");
 	if (!asking_await(asking,
 		    perch_timetable(asking->call->client, out->proof.port.name,
 			    from, &request),
@@ -143,8 +144,8 @@ static bool read_page(struct asking *asking, struct perch_schedule *out,
 
 	const struct perch_timetable *page = event.timetable;
 	if (page->as_of.height != out->proof.height)
-		return asking_postpone(asking,
-			"its timetable is of another block than its proof");
+		return asking_postpone(asking, "its timetable and its proof "
+					       "are from different blocks");
 	for (size_t i = 0; i < page->reservations_count && out->count < wanted;
 		i++) {
 		if (!is_repeated(out, &page->reservations[i]))

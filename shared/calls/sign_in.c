@@ -30,7 +30,7 @@ bool perch_sign_in(struct perch_call *call, const char *challenge,
 	if (host_size == 0 || host_size > HOST_BYTES_MAX ||
 		host[host_size] != '\0')
 		return call_fail(call, PERCH_INVALID, "encoding",
-			"the host is not valid; give one like "
+			"the host is not valid; give a host name like "
 			"perch.example.com");
 	if (!is_challenge(challenge))
 		return call_fail(call, PERCH_UNPROVED, "encoding",

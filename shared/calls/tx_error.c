@@ -145,8 +145,8 @@ static const char *advice_for(const struct perch_tx *tx, bool may_have_arrived)
 		       "or "
 		       "resume()";
 	if (has_operation(tx, PERCH_OP_STOP_PAD))
-		return "the pad may not be stopped: stay clear, and call "
-		       "resume()";
+		return "the pad might not have been stopped: stay clear, and "
+		       "call resume()";
 	return "do not book again: call resume()";
 }
 

@@ -18,7 +18,7 @@ static bool verify(
 
 	if (tx_open(out, view_of(self->bytes, self->size)) != ERR_OK)
 		return call_fail(call, PERCH_INVALID, "encoding",
-			"%s has no valid transaction; restore it",
+			"%s contains no valid transaction; restore it",
 			self->source);
 	/* Nodes would refuse a damaged copy, although a block has the original.
 	 */
@@ -84,8 +84,8 @@ bool tx_file_read(
 bool tx_file_refuse(struct perch_call *call)
 {
 	return call_fail(call, PERCH_INVALID, "exists",
-		"%s has another transaction; resume() returns its outcome, and "
-		"a new one needs another file",
+		"%s contains another transaction; call resume() to get its "
+		"outcome, and use another file for a new transaction",
 		call->file);
 }
 

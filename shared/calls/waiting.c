@@ -276,8 +276,8 @@ static bool await_poll(
 
 	if (now >= self->deadline)
 		return call_fail(call, PERCH_NO_ANSWER, "timeout",
-			"no clearance has come in time. The request may be "
-			"open%s",
+			"no clearance has arrived in time. The request may "
+			"still be open%s",
 			self->rules.seen.movement == PERCH_ARRIVAL
 				? ""
 				: ", so the aircraft may start: call abort()");
@@ -317,8 +317,8 @@ static bool check_patience(struct perch_call *call,
 		(movement != PERCH_ARRIVAL || patience->divert_after_ms < 0 ||
 			patience->divert_after_ms > patience_ms_max))
 		return call_fail(call, PERCH_INVALID, "value",
-			"divert_after: only a landing can divert, after a time "
-			"from 0 on");
+			"divert_after: only a landing can divert, and the time "
+			"must not be negative or too large");
 
 	/* A wrong limit fails now, and not when the aircraft must divert. */
 	struct perch_tx tx;

@@ -338,8 +338,8 @@ void confirm_explain(const struct perch *client, const struct request *request,
 	if (request->claims == NULL)
 		return;
 	snprintf(failure->text, sizeof(failure->text),
-		"too few nodes agree: %u of %u have answered, and %u may lie; "
-		"check that the others are up%s",
+		"too few nodes agree: %u of %u have answered, and %u may be "
+		"Byzantine; check that the others are up%s",
 		count_of(request->claims->nodes),
 		(unsigned)client->net.node_count, client->net.max_faulty,
 		request->claims->last_refusal);

@@ -920,7 +920,7 @@ void conns_explain_unreachable(
 {
 	static const char replaced[] =
 		N_("If all nodes were replaced, copy the file GENESIS.members "
-		   "from a machine that knows the new ones");
+		   "from a machine that has the current version");
 	const struct conn *conn = &client->conns[index];
 	const char *why = conn_why(conn);
 	bool advise =

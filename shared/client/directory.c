@@ -421,9 +421,9 @@ const char *perch_why_no_evaluator(const struct perch *client)
 {
 	if (!client->directory.names_none)
 		return NULL;
-	return N_("the nodes name no evaluator; add its enrolled key to each "
-		  "node's setting evaluator-key, or give --evaluator "
-		  "KEY@tcp://host:port");
+	return N_("the nodes advertise no evaluator; add the evaluator's "
+		  "enrolled key to each node's setting evaluator-key, or give "
+		  "--evaluator KEY@tcp://host:port");
 }
 
 enum err directory_explain(
@@ -437,9 +437,9 @@ enum err directory_explain(
 		return err;
 	}
 	if (why == NULL)
-		why = N_("too few nodes name the same evaluator; start the "
-			 "nodes that are down, and compare their setting "
-			 "evaluator-key");
+		why = N_("too few nodes advertise the same evaluator; start "
+			 "the nodes that are down, and compare the setting "
+			 "evaluator-key of all nodes");
 	snprintf(failure->code, sizeof(failure->code), "%s", err_name(err));
 	snprintf(failure->text, sizeof(failure->text), "%s", why);
 	return err;

@@ -518,8 +518,8 @@ static void explain_stall(struct perch *client)
 		"too few nodes serve the feed; follow all blocks meanwhile. "
 		"The last cause: %s",
 		err == ERR_NOT_FOUND
-			? "a node lacks the port or company, or has no feed "
-			  "for such old blocks"
+			? "a node does not have the port or company, or has no "
+			  "feed for blocks this old"
 			: err_text(err));
 }
 

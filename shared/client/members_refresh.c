@@ -142,8 +142,8 @@ const char *members_explain(const struct perch *client, enum err err)
 		return NULL;
 	return N_("the nodes' signatures do not match the voters in the file "
 		  "GENESIS.members. If the network was restored from a backup, "
-		  "that file has a change of voters that was lost: move the "
-		  "file aside, and start this program again");
+		  "that file records a change of voters that the restore has "
+		  "lost: move the file aside, and restart this program");
 }
 
 /* True if an honest node has sent a change. The node that the earliest change
@@ -292,8 +292,8 @@ static void store_changes(struct perch *client)
 		return;
 	snprintf(net->unkept, sizeof(net->unkept),
 		"%.150s cannot be written (%s). Make the file writable: it "
-		"lists the current nodes, and is needed once those of the "
-		"genesis are replaced",
+		"lists the current nodes, and is needed once the genesis nodes "
+		"are replaced",
 		path, strerror(errno));
 }
 

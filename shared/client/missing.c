@@ -51,8 +51,8 @@ bool missing_report(struct perch *client, struct request *request,
 
 	if (request->tx.is_deleted) {
 		snprintf(failure.text, sizeof(failure.text),
-			"the ledger has this transaction, but no node that "
-			"answers still has its block; ask a node that keeps "
+			"the ledger has this transaction, but every node that "
+			"answers has deleted its block; ask a node that keeps "
 			"more blocks");
 		request_fail(
 			client, request, ERR_BEHIND, &failure, false, event);

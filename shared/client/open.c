@@ -257,7 +257,7 @@ void perch_change_key(struct perch *client, const struct keypair *pair)
 			continue;
 		conn->backoff = CLIENT_BACKOFF_MIN_MS;
 		conn_fail(client, conn, ERR_UNREACHABLE,
-			"the client connects with another key");
+			"the client is reconnecting with another key");
 		conn_open(client, conn);
 	}
 }
@@ -369,8 +369,8 @@ static const char *parse_evaluator(
 	snprintf(key, sizeof(key), "%.*s", KEY_DIGITS, text);
 	if (at == NULL || at - text != KEY_DIGITS ||
 		perch_unhex(&node.key, sizeof(node.key), key) != PERCH_OK)
-		return N_("expected its key as 64 hex digits, @, and "
-			  "tcp://host:port");
+		return N_("expected the evaluator as KEY@tcp://host:port, "
+			  "where KEY is 64 hex digits");
 
 	const char *why = endpoint_parse(&endpoint,
 		view_of(at + 1, size - KEY_DIGITS - 1), ENDPOINT_CONNECT);

@@ -513,13 +513,14 @@ static void explain_stall(struct perch *client)
 	if (err == ERR_NOT_FOUND)
 		snprintf(failure->text, sizeof(failure->text),
 			"no node that answers has block %llu; start the nodes "
-			"that are down. If all have deleted it, only a backup "
-			"has it, and a reader must go on with a later block",
+			"that are down. If all nodes have deleted the block, "
+			"it exists only in backups, and you must continue with "
+			"a later block",
 			(unsigned long long)client->stream.next);
 	else if (err == ERR_AHEAD && perch_is_rolled_back(client))
 		snprintf(failure->text, sizeof(failure->text),
-			"block %llu is wanted, but the newest block is %llu; "
-			"%s",
+			"block %llu was requested, but the newest block is "
+			"%llu; %s",
 			(unsigned long long)client->stream.next,
 			(unsigned long long)client->stream.lacking_height,
 			err_text(err));

@@ -241,7 +241,7 @@ static bool read_perch_item(
 			is_number(text, 1) ? (uint32_t)(text[0] - '0') : 0;
 		return (out->approvals >= 1 &&
 			       out->approvals <= GENESIS_APPROVALS_MAX) ||
-		       refuse(reader, "expected 1 to 8");
+		       refuse(reader, "expected a number from 1 to 8");
 	}
 
 	if (streq(name, "name")) {
@@ -282,11 +282,13 @@ static bool read_perch(struct genesis_reader *reader, const struct zpl *section)
 	if (!read_items(reader, section, read_perch_item, out))
 		return false;
 	if (out->name[0] == '\0' || out->time == 0)
-		return refuse(reader, "name and time are needed");
+		return refuse(
+			reader, "the settings name and time are required");
 	return out->protocol_version <= protocol_supported() ||
 	       refuse_below(reader, "protocol-version",
-		       "this release lacks this version; remove the line for a "
-		       "new network, or change the release");
+		       "this release does not support this protocol version; "
+		       "for a new network, remove the line; otherwise use a "
+		       "release that supports it");
 }
 
 static bool read_bits(
@@ -340,9 +342,9 @@ static bool read_pow_item(
 	}
 
 	if (!streq(name, "interval") && !streq(name, "half-life"))
-		return refuse(reader,
-			"expected interval, bits, retarget, half-life, depth "
-			"(0 to 100)");
+		return refuse(
+			reader, "expected the setting interval, bits, "
+				"retarget, half-life or depth (0 to 100)");
 
 	if (!read_duration(reader, text, &duration))
 		return false;
@@ -435,7 +437,7 @@ static bool read_party(struct genesis_reader *reader, const struct zpl *entry,
 	if (!read_items(reader, entry, read_party_item, &party))
 		return false;
 	if (is_missing(&party.key))
-		return refuse(reader, "key is needed");
+		return refuse(reader, "the setting key is required");
 	return add_party(reader, entry, &party);
 }
 
@@ -456,9 +458,8 @@ static bool read_node_item(
 
 	if (!streq(name, "role") ||
 		(!streq(text, "voter") && !streq(text, "learner")))
-		return refuse(reader,
-			"expected key, role (voter or learner), request, "
-			"publish, peer");
+		return refuse(reader, "expected the setting key, role (voter "
+				      "or learner), request, publish or peer");
 	node->role = streq(text, "voter") ? 2 : 1;
 	return true;
 }
@@ -476,7 +477,8 @@ static bool read_node(struct genesis_reader *reader, const struct zpl *entry)
 		return false;
 	if (is_missing(&node->key) || node->request.size == 0 ||
 		node->publish.size == 0 || node->peer.size == 0)
-		return refuse(reader, "key, request, publish, peer are needed");
+		return refuse(reader, "the settings key, request, publish and "
+				      "peer are required");
 	return add_party(reader, entry,
 		&(struct record_party){.key = node->key, .role = ROLE_NODE});
 }
@@ -526,8 +528,8 @@ static bool read_pad(
 		      (zpl_find(entry, "elevation") != NULL);
 	pad->position_count = numbers > 0;
 	return numbers == 0 || numbers == 3 ||
-	       refuse(reader,
-		       "give latitude, longitude and elevation, or none");
+	       refuse(reader, "give all of latitude, longitude and elevation, "
+			      "or none of them");
 }
 
 static bool read_port_item(
@@ -584,10 +586,11 @@ static bool read_port(struct genesis_reader *reader, const struct zpl *entry)
 		return false;
 
 	if (port->pads_count == 0 || is_missing(&port->controller))
-		return refuse(
-			reader, "controller and at least one pad are needed");
+		return refuse(reader, "the setting controller and at least one "
+				      "pad are required");
 	if (port->duration < 1000)
-		return refuse(reader, "duration: a window lasts at least 1s");
+		return refuse(
+			reader, "duration: a window must last at least 1s");
 	bool has_latitude = zpl_find(entry, "latitude") != NULL;
 	if (has_latitude != (zpl_find(entry, "longitude") != NULL))
 		return refuse(
@@ -613,8 +616,8 @@ static bool read_chain(struct genesis_reader *reader, const struct zpl *entry)
 				      "a-z A-Z 0-9 _ -");
 	if (engine_number(name) != CHAINS)
 		return refuse(reader,
-			"a chain keeps its name when its engine changes, so "
-			"use no engine's name, but one like main");
+			"a chain cannot be named after an engine, because its "
+			"engine can change; use a name like main");
 	if (engine == CHAINS || entry->child != NULL)
 		return refuse(reader,
 			"expected the chain's first engine: raft, pow, bft or "
@@ -624,8 +627,8 @@ static bool read_chain(struct genesis_reader *reader, const struct zpl *entry)
 			(out->chains[0].number != CHAIN_RAFT ||
 				engine != CHAIN_POW)))
 		return refuse(reader,
-			"expected one chain, or two to compare engines: first "
-			"one with raft, then one with pow");
+			"expected one chain, or two chains to compare engines: "
+			"a raft chain followed by a pow chain");
 
 	struct genesis_chain *chain = &out->chains[out->chain_count++];
 	snprintf(chain->name, sizeof(chain->name), "%s", name);

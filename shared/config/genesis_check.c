@@ -42,19 +42,21 @@ const char *genesis_check_counts(
 	if (genesis->max_faulty > 0 &&
 		count_voters(genesis) < 3 * (size_t)genesis->max_faulty + 1)
 		return refuse_setting(at, "perch/max-faulty",
-			N_("1 needs at least 4 voters, 2 needs 7, 3 needs 10; "
-			   "add nodes, or lower it"));
+			N_("the value 1 needs at least 4 voters, 2 needs 7, "
+			   "and 3 needs 10; add voters, or lower the value"));
 	if (genesis->approvals > count_parties(genesis, ROLE_AUTHORITY))
 		return refuse_setting(at, "perch/approvals",
-			N_("the authority has fewer keys than that; use a "
-			   "smaller number"));
+			N_("the authority has fewer keys than this number of "
+			   "approvals; use a smaller number"));
 
 	if (genesis->port_count > genesis->limits.ports)
 		return refuse_setting(at, "limits/ports",
-			"the genesis has more ports; raise this limit");
+			"the genesis has more ports than this limit; raise the "
+			"limit");
 	if (count_parties(genesis, ROLE_OPERATOR) > genesis->limits.operators)
 		return refuse_setting(at, "limits/operators",
-			"the genesis has more operators; raise this limit");
+			"the genesis has more operators than this limit; raise "
+			"the limit");
 	return NULL;
 }
 
@@ -105,8 +107,9 @@ static const char *check_position(
 		return "a pad's position needs the port's latitude and "
 		       "longitude; add them";
 	if (!earth_is_within(point, EARTH_POINT(location), PAD_TO_PORT_CM_MAX))
-		return N_("a pad is within 400 m of its port's location; "
-			  "check both on a map, and correct the wrong one");
+		return N_("a pad must be within 400 m of its port's location; "
+			  "check both positions on a map, and correct the "
+			  "wrong position");
 	if (has_near_pad(own, pad, point, PAD_TO_PAD_CM_MIN))
 		return N_("an earlier pad of this port is less than 1 m away; "
 			  "give each pad its own position");

@@ -118,7 +118,8 @@ enum err keyfile_save(const char *path, const struct keypair *pair,
 		struct encrypted_seed encrypted;
 		if (!encrypt_seed(&encrypted, pair->secret, passphrase))
 			return fail(ERR_IO, why, path,
-				"too little memory for the passphrase");
+				"not enough memory to derive a key from the "
+				"passphrase");
 		put(text, "salt", encrypted.salt, sizeof(encrypted.salt));
 		put(text, "nonce", encrypted.nonce, sizeof(encrypted.nonce));
 		put(text, "sealed", encrypted.bytes, sizeof(encrypted.bytes));
@@ -204,8 +205,9 @@ static enum err read_text(const char *path, char text[FILE_MAX], char *why)
 			 : RETRY(open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK));
 	if (fd < 0 && errno == EACCES)
 		return fail(ERR_IO, why, path,
-			"Permission denied; this user must own the key, or be "
-			"in its group if root gives it the mode 0440");
+			"Permission denied; this user must own the key file, "
+			"or be in the file's group if root has given it the "
+			"mode 0440");
 	if (fd < 0)
 		return fail(errno == ENOENT ? ERR_NOT_FOUND : ERR_IO, why, path,
 			strerror(errno));
@@ -241,8 +243,9 @@ static const char *wrong_passphrase(const char *passphrase)
 	for (const char *at = passphrase; *at != '\0'; at++) {
 		if ((unsigned char)*at >= 0x80)
 			return "wrong passphrase. Accents and voiced kana have "
-			       "two Unicode forms that look the same; try the "
-			       "other one, from uconv -x nfc or uconv -x nfd";
+			       "two Unicode forms that look the same; convert "
+			       "the passphrase with uconv -x nfc or uconv -x "
+			       "nfd";
 	}
 	return "wrong passphrase";
 }
@@ -252,7 +255,7 @@ static enum err parse(const char *path, const char *text,
 	char *why)
 {
 	static const char *const malformed =
-		"not a key file, or a damaged one; use a file from "
+		"not a key file, or the file is damaged; use a file from "
 		"perch-wallet key new, or restore its backup";
 	struct encrypted_seed encrypted;
 	size_t length = strlen(FORMAT "\n");

@@ -85,9 +85,9 @@ const char *secret_read(FILE *file, char *out, size_t size)
 			 "(for MQTT, 4095). If a key is already encrypted with "
 			 "this file, its passphrase is the first 255 bytes");
 	else if (is_cut)
-		why = N_("the passphrase or password contains a line end; keep "
-			 "only the bytes before the first CR or LF, or choose "
-			 "one line of text");
+		why = N_("the passphrase or password contains a line break; "
+			 "keep only the bytes before the first CR or LF, or "
+			 "choose one line of text");
 	else
 		snprintf(out, size, "%.*s", (int)used, line);
 	sodium_memzero(line, sizeof(line));

@@ -200,7 +200,7 @@ static const char *check_tree(const struct zpl *item, char path[PATH_BYTES])
 			return "too many entries in this section; the limit is "
 			       "4096";
 		if (zpl_find(item, child->name) != child)
-			return "this is here twice; remove one";
+			return "this entry appears twice; remove the duplicate";
 
 		const char *wrong = check_tree(child, path);
 		if (wrong != NULL)

@@ -51,17 +51,20 @@ struct engine_vote {
 #define ENGINE_FAULT_LIST(X)                                                   \
 	X(ENCODING, "encoding", "a message that cannot be decoded")            \
 	X(NONCE, "nonce", "the hash of a header is above its target")          \
-	X(TARGET, "target", "the target does not follow from the parents")     \
+	X(TARGET, "target",                                                    \
+		"a block's target does not follow from its ancestors")         \
 	X(TIME, "time",                                                        \
-		"not later than the median of 11 blocks, or in the future")    \
+		"a block's time is not after the median of 11 blocks, or is "  \
+		"in the future")                                               \
 	X(GENESIS, "genesis", "a chain with another genesis")                  \
-	X(SIGNATURE, "signature", "not signed by its proposer")                \
-	X(ROLE, "role", "the proposer is no miner of this network")            \
-	X(INVALID, "invalid", "the transactions have another result")          \
+	X(SIGNATURE, "signature", "a block that its proposer has not signed")  \
+	X(ROLE, "role", "the proposer is not a miner of this network")         \
+	X(INVALID, "invalid",                                                  \
+		"executing the block's transactions gives a different result") \
 	X(CHECKPOINT, "checkpoint", "a branch that leaves out a final block")  \
 	X(PARENT, "parent", "blocks whose parents no peer has")                \
 	X(WORK, "work", "a chain with too little work to be stored")           \
-	X(STORM, "storm", "the same announcement again and again")             \
+	X(STORM, "storm", "the same announcement was repeated too often")      \
 	X(WITHHELD, "withheld", "blocks that were announced but not sent")     \
 	X(CENSORSHIP, "censorship",                                            \
 		"a transaction that it leaves out of its blocks")              \

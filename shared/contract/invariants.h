@@ -18,31 +18,40 @@
 #define INVARIANT_LIST(X)                                                      \
 	X(1, "two unexpired clearances in one pad group")                      \
 	X(2, "two live reservations of one pad group overlap")                 \
-	X(3, "a clearance on a pad state that is old or contradicts it")       \
-	X(4, "a movement without exactly one clearance, and no incursion")     \
-	X(5, "a clearance answers what was asked before the last movement")    \
+	X(3, "a clearance relies on a measurement of the pad that is too old " \
+	     "or does not permit the movement")                                \
+	X(4, "a movement without exactly one clearance is not recorded as an " \
+	     "incursion")                                                      \
+	X(5, "a clearance answers a request from before the aircraft's last "  \
+	     "movement")                                                       \
 	X(6, "a departure is cleared and its landing is not confirmed")        \
 	X(7, "half a pair")                                                    \
-	X(8, "a flight in the air without a landing place")                    \
-	X(9, "something new, or a clearance, inside a closure")                \
-	X(10, "pre-emption without a higher granted tier, or of a flight")     \
-	X(11, "an overstay ends and the pad was not measured empty")           \
-	X(12, "a change that the table does not have, or by the wrong role")   \
+	X(8, "an aircraft in the air has no reserved landing place")           \
+	X(9, "a closure contains a new reservation or a valid clearance")      \
+	X(10, "a reservation is displaced without a higher granted tier, or "  \
+	      "after its flight has begun")                                    \
+	X(11, "an overstay ends although the pad was not measured empty")      \
+	X(12, "a reservation makes a forbidden state transition, or the "      \
+	      "wrong role signed an operation")                                \
 	X(13, "block time goes back, or a state root differs")                 \
 	X(14, "one aircraft in two places")                                    \
-	X(15, "one id with two effects")                                       \
-	X(17, "more reserved than the quota")                                  \
+	X(15, "one transaction id takes effect twice")                         \
+	X(17, "an operator has reserved more than its quota")                  \
 	X(19, "a reservation for an aircraft of another operator")             \
-	X(20, "two rules or prices of one name at one time, or two "           \
-	      "currencies")                                                    \
+	X(20, "two rules or prices with the same name apply at one time, or "  \
+	      "two prices differ in currency")                                 \
 	X(21, "more is due than the operator has signed")                      \
 	X(22, "a rule of the authority depends on a setting of the port")      \
-	X(23, "a lock on a stopped pad, or a stop ends without its key")       \
-	X(24, "a lock without its clearance, or ended without its report")     \
-	X(25, "a report changes another flight than that of its lock")         \
-	X(26, "an aircraft in the air is moved, and not by its operator")      \
-	X(27, "an operation undoes one that its sender had not seen")          \
-	X(28, "a pad's position is far from its port, or precedes version 3")
+	X(23, "a stopped pad has a lock, or a stop ends without its own key "  \
+	      "or an override")                                                \
+	X(24, "a lock exists without its clearance, or ends without a report") \
+	X(25, "a report changes a flight other than the flight of its lock")   \
+	X(26, "an aircraft in the air gets another window without its "        \
+	      "operator's signature")                                          \
+	X(27, "an operation undoes another operation that its sender had not " \
+	      "seen")                                                          \
+	X(28, "a pad's position is far from its port, or is set before "       \
+	      "protocol version 3")
 
 /* The result of a check. Fill it with zeros before the first one. */
 enum { MUTED_MAX = 256 };

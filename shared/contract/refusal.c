@@ -20,8 +20,8 @@ static const struct words table[] = {
 static const struct words *words_of(enum refusal code)
 {
 	static const struct words unknown = {
-		"unknown", N_("this release does not know the reason; install "
-			      "a newer one")};
+		"unknown", N_("this release does not recognise the refusal "
+			      "code; install a newer release")};
 	return (size_t)code <= REFUSAL_LAST ? &table[code] : &unknown;
 }
 

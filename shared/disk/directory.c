@@ -79,8 +79,8 @@ enum err directory_lock(struct directory *out, const char *parent,
 			goto out;
 		}
 		snprintf(why, 200,
-			"%.90s/%s is in use by another process; stop that one "
-			"or choose another directory",
+			"%.90s/%s is in use by another process; stop that "
+			"process or choose another directory",
 			parent, child);
 		err = ERR_IN_USE;
 	}

@@ -42,7 +42,7 @@ static const char *parse_v6(struct ip *out, const char *text)
 		return N_("a zone (%NAME) means nothing to other machines; "
 			  "use a global or a unique local address (fd...)");
 	if (strchr(text, ':') == NULL || !ip_parse(out, view_text(text)))
-		return N_("only an IPv6 address stands in brackets, as in "
+		return N_("only an IPv6 address may be in brackets, as in "
 			  "[2001:db8::4]:7001");
 	if (ip_is_link_local(*out))
 		return N_("a link-local address (fe80::) needs a zone; use a "
@@ -97,8 +97,8 @@ const char *endpoint_parse_bare(
 	char copy[ENDPOINT_SIZE - SCHEME_SIZE] = "";
 
 	if (text.size >= sizeof(copy))
-		return N_("host and port together may have 121 characters; use "
-			  "a shorter name");
+		return N_("host and port together may have at most 121 "
+			  "characters; use a shorter name");
 	for (size_t i = 0; i < text.size; i++)
 		copy[i] = text.data[i] == '\0' ? '?' : (char)text.data[i];
 	if (strstr(copy, "://") != NULL)
@@ -109,8 +109,9 @@ const char *endpoint_parse_bare(
 		return why;
 	if (use == ENDPOINT_CONNECT && !endpoint_has_name(&endpoint) &&
 		!ip_is_server(endpoint.ip))
-		return N_("others must be able to connect to it: give the "
-			  "address or the name of one machine");
+		return N_(
+			"other machines must be able to connect to this "
+			"address: give the address or the name of one machine");
 	*out = endpoint;
 	return NULL;
 }

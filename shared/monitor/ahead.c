@@ -36,7 +36,7 @@ const char *ahead_text(char room[AHEAD_TEXT_SIZE], int64_t ahead)
 {
 	snprintf(room, AHEAD_TEXT_SIZE,
 		"the ledger's time is %lld s ahead of the clock, and until the "
-		"clock reaches it, every transaction is refused as expired. If "
+		"clock catches up, every transaction is refused as expired. If "
 		"the clock is right, see \"The ledger's time is ahead\" in "
 		"run/docs/operating/recover.md",
 		(long long)ahead / 1000);

@@ -130,16 +130,16 @@ bool progress_explain(const struct model *model, char text[PROGRESS_TEXT_SIZE],
 	if (strcmp(fault, "behind") == 0)
 		snprintf(text, PROGRESS_TEXT_SIZE,
 			"%s is behind: its last final block is %" PRIu64
-			", that of the others %" PRIu64
-			". Wait while its height rises; if it does not, read "
-			"that node's log",
+			", while the other nodes are at %" PRIu64
+			". Wait if its height is rising; otherwise read that "
+			"node's log",
 			node->name, node->chains[model->chain].final_height,
 			model->confirmed);
 	else if (strcmp(fault, "mute") == 0)
 		snprintf(text, PROGRESS_TEXT_SIZE,
 			"%s is connected, but the other voters get no "
-			"signatures from it. Read its log, and restart it; if "
-			"that does not help, replace it",
+			"signatures from it. Read the node's log, and restart "
+			"the node; if that does not help, replace the node",
 			node->name);
 	else
 		return false;
@@ -306,7 +306,8 @@ static void add_missing(const struct model *model,
 				why_unreliable(node));
 	}
 	if (count == 0)
-		add(text, ". Add a voter first, or accept a pause");
+		add(text, ". Add a voter first, or accept that the network "
+			  "pauses");
 }
 
 const struct observed_node *progress_find_fetching(
@@ -332,8 +333,8 @@ bool progress_may_stop(const struct model *model, char text[PROGRESS_TEXT_SIZE],
 	snprintf(text, PROGRESS_TEXT_SIZE, "Do not stop %s now: ", name);
 	if (votes < needed) {
 		add(text,
-			"the other voters that keep up have %zu of the %zu "
-			"votes that a final block needs",
+			"the other voters that are up to date have %zu of the "
+			"%zu votes that a final block needs",
 			votes, needed);
 		add_missing(model, text, network, node);
 	} else if (!network->settled) {
@@ -343,20 +344,21 @@ bool progress_may_stop(const struct model *model, char text[PROGRESS_TEXT_SIZE],
 		add(text, PROGRESS_STALLED_TEXT);
 	} else if (!can_agree(model, network, node)) {
 		add(text,
-			"the other voters lack %s or links to each other, or "
-			"their clocks are wrong or unconfirmed. Run perch-node "
-			"doctor on their machines",
+			"the other voters lack %s, are not connected to each "
+			"other, or have wrong or unconfirmed clocks. Run "
+			"perch-node doctor on their machines",
 			is_mined(model) ? "a miner" : "a leader");
 	} else if (fetching != NULL && !keeps_disk) {
 		add(text,
 			"%s still fetches old blocks, and this node may have "
-			"the only copy. If you keep its disk or a backup, ask "
-			"perch-observer --may-stop with --keep-disk",
+			"the only copy. If you keep this node's disk or a "
+			"backup, run perch-observer --may-stop with "
+			"--keep-disk",
 			fetching->name);
 	} else {
 		snprintf(text, PROGRESS_TEXT_SIZE,
-			"You may stop %s now: the other voters that keep up "
-			"have %zu votes, and a final block needs %zu",
+			"You may stop %s now: the other voters that are up to "
+			"date have %zu votes, and a final block needs %zu",
 			name, votes, needed);
 		return true;
 	}
@@ -404,8 +406,8 @@ bool progress_explain_protocol(
 		snprintf(text, PROGRESS_TEXT_SIZE,
 			"Planned: protocol version %" PRIu64
 			" from block %" PRIu64
-			" on, once no aircraft may be in the air. "
-			"Each node logs the flights that it waits for.",
+			" on, as soon as no aircraft can be in the air. Each "
+			"node logs the flights that delay the upgrade.",
 			offer.planned, offer.planned_from);
 	return offer.available != 0 || offer.planned != 0;
 }

@@ -29,10 +29,10 @@ const char *replay_cache_text(
 	char room[REPLAY_CACHE_TEXT_SIZE], unsigned percent)
 {
 	snprintf(room, REPLAY_CACHE_TEXT_SIZE,
-		"%u %% of the ledger's replay cache is used. "
-		"A party that sends too many gets the answer `busy`. The logs "
-		"of the nodes name the party that sends most: ask it to stop, "
-		"or suspend it with perch-wallet set-party",
+		"%u %% of the ledger's replay cache is used. A party that "
+		"sends too many transactions is refused with `busy`. The logs "
+		"of the nodes show which party sends the most: ask that party "
+		"to stop, or suspend it with perch-wallet set-party",
 		percent);
 	return room;
 }

@@ -75,7 +75,8 @@ struct bounds_input {
 #define BOUNDS_VERDICTS(X)                                                     \
 	X(KEPT, "", "does what was asked")                                     \
 	X(OPERATION, "operation", "has another kind of operation")             \
-	X(UNKNOWN, "unknown", "changes a reservation that no proof shows")     \
+	X(UNKNOWN, "unknown",                                                  \
+		"changes a reservation for which there is no proof")           \
 	X(FLIGHT, "flight", "changes another flight")                          \
 	X(AIRCRAFT, "aircraft", "gives a flight to another aircraft")          \
 	X(TIME, "time", "moves a slot to another time")                        \

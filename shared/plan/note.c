@@ -8,72 +8,79 @@
  * detail, and {3} names that window's operator and aircraft. {4} is the end of
  * a closure. */
 static const char *const texts[] = {
-	[NOTE_HELD] = N_("The turnaround will be held: {0}."),
-	[NOTE_RETURNED] = N_("You give back {0}."),
+	[NOTE_HELD] = N_("The pad will be reserved for the turnaround: {0}."),
+	[NOTE_RETURNED] = N_("You release {0}."),
 	[NOTE_PARKED] = N_("The aircraft is parked at {1}."),
-	[NOTE_LONG] =
-		N_("{1}, is not held: the stop is longer than 24 hours. Carry "
-		   "the aircraft away, unless this is its home dock."),
-	[NOTE_IRREGULAR] = N_("{1}, is not held: the aircraft is on it without "
-			      "a regular slot. Leave soon, or call the port."),
-	[NOTE_AIRBORNE] =
-		N_("{1}, is not held until the take-off: the aircraft is in "
-		   "the air. Extend this landing when it has landed."),
-	[NOTE_CLOSED_NIGHT] = N_("{1}, is not held over night: the port does "
-				 "not allow it. Carry the aircraft away."),
-	[NOTE_UNHELD] = N_("The landing at {1}, holds no pad until the next "
-			   "take-off. Extend it, or carry the aircraft away."),
+	[NOTE_LONG] = N_("{1}, is not reserved for the turnaround, which is "
+			 "longer than 24 hours. Carry the aircraft away, "
+			 "unless this is its home dock."),
+	[NOTE_IRREGULAR] = N_("{1}, is not reserved for the turnaround: the "
+			      "aircraft is on the pad without a regular slot. "
+			      "Leave soon, or call the port."),
+	[NOTE_AIRBORNE] = N_("{1}, is not reserved until the take-off, because "
+			     "the aircraft is in the air. Extend this landing "
+			     "when the aircraft has landed."),
+	[NOTE_CLOSED_NIGHT] =
+		N_("{1}, is not reserved overnight, because the port does not "
+		   "allow that. Carry the aircraft away."),
+	[NOTE_UNHELD] = N_(
+		"The landing at {1}, does not reserve the pad until the next "
+		"take-off. Extend the landing, or carry the aircraft away."),
 	[NOTE_KEPT] = N_("This landing cannot be shortened now, so its "
 			 "turnaround stays booked and paid: {0}."),
-	[NOTE_NO_HISTORY] = N_(
-		"No evaluator has the history of this landing, so its "
-		"turnaround stays booked and paid: {0}. Shorten it yourself."),
+	[NOTE_NO_HISTORY] = N_("No evaluator has the history of this landing, "
+			       "so its turnaround stays booked and paid: {0}. "
+			       "Shorten the landing's slot yourself."),
 	[NOTE_SHORTENED] = N_("This landing's slot gets shorter: {0}."),
-	[NOTE_OTHER_PAD] = N_("It gets {1}, in place of {2}."),
+	[NOTE_OTHER_PAD] = N_("The flight uses {1}, instead of pad {2}."),
 	[NOTE_LATER] = N_("This is later than you asked for. It is the "
 			  "earliest time with free pads."),
-	[NOTE_CLOCK_JUMP] = N_(
-		"The clocks skip its usual time on this day, so it is later."),
-	[NOTE_WAITING] =
-		N_("No slot holds {1}, while the aircraft waits. Another "
-		   "company can get it, from the waiting list even at once."),
+	[NOTE_CLOCK_JUMP] =
+		N_("A daylight-saving change skips the flight's usual time on "
+		   "this day, so the flight is later."),
+	[NOTE_WAITING] = N_("You have no slot at {1}, while the aircraft waits "
+			    "there. Another company can book the pad, and a "
+			    "company on the waiting list can get it at once."),
 	[NOTE_CARRY_OFF] = N_(
 		"Carry the aircraft off the pad while it waits. {3} has {0}."),
-	[NOTE_ELSEWHERE] =
-		N_("The aircraft lands at {0}, before this flight. Take off "
-		   "there, book the leg between, or have it carried."),
+	[NOTE_ELSEWHERE] = N_(
+		"The aircraft lands at {0}, before this flight. Take off from "
+		"there, book a connecting leg, or have the aircraft carried."),
 	[NOTE_NEXT_ELSEWHERE] =
 		N_("{3} must still get to its next take-off: {0}."),
-	[NOTE_LEG_LOST] = N_("The leg that brings the aircraft here is lost. "
-			     "The aircraft may still be at {1}."),
+	[NOTE_LEG_LOST] = N_("The leg that brings the aircraft here has lost "
+			     "its booking. The aircraft may still be at {1}."),
 	[NOTE_TWO_STEPS] = N_("Some flights or turnarounds change in two "
 			      "steps. Do not stop before the last step."),
-	[NOTE_STAND_IN] =
-		N_("This swap takes several steps. If it stops between two, "
-		   "every slot is kept, but some flights are listed under {2} "
-		   "until you finish it."),
-	[NOTE_NO_DETAILS] = N_("A new flight gets no label or confidential "
-			       "details, and a copy no priority."),
-	[NOTE_NO_ALTERNATE] = N_("This flight was diverted, and its history is "
-				 "missing. So its copy has no alternate."),
+	[NOTE_STAND_IN] = N_(
+		"This swap takes several steps. If it is interrupted between "
+		"two steps, every slot is kept, but some flights are listed "
+		"under the aircraft {2} until you finish the swap."),
+	[NOTE_NO_DETAILS] = N_("The label and the confidential details are not "
+			       "carried over to a new flight. A copied flight "
+			       "also does not keep its priority."),
+	[NOTE_NO_ALTERNATE] =
+		N_("This flight was diverted, and its history is missing, so "
+		   "the copy of the flight has no alternate."),
 	[NOTE_WAS_DROPPED] = N_("This flight was cancelled or has lost its "
 				"slot, so it counts as new."),
 	[NOTE_WAS_CANCELLED] = N_("Left out: this flight was cancelled."),
-	[NOTE_WAS_MOVED] = N_("Left out: this flight was booked, and changed "
-			      "since. {3} has {0}."),
+	[NOTE_WAS_MOVED] = N_("Left out: this flight was booked, and has been "
+			      "changed since. {3} has {0}."),
 	[NOTE_DIFFERS] = N_("The booked flight differs: {3} has {0}."),
 	[NOTE_MAYBE_MOVED] =
 		N_("Left out: this flight may have been moved to {0}. No "
-		   "evaluator has the history that would show it."),
-	[NOTE_REBOOKED] = N_(
-		"Left out: this flight was booked again already. {3} has {0}."),
+		   "evaluator has the history that is needed to check this."),
+	[NOTE_REBOOKED] = N_("Left out: this flight has already been rebooked. "
+			     "{3} has {0}."),
 	[NOTE_MAYBE_REBOOKED] =
-		N_("This flight may have been booked again already. {3} has "
-		   "{0}. Check that you need both flights."),
+		N_("This flight may have been rebooked already. {3} has {0}. "
+		   "Check that you need both flights."),
 	[NOTE_DISPLACES] =
 		N_("This displaces a flight of lower priority. {3} has {0}."),
-	[NOTE_UNCONFIRMED] = N_("This port only holds the new booking. Confirm "
-				"the flight again, or it expires."),
+	[NOTE_UNCONFIRMED] =
+		N_("At this port, the new booking is only provisional. Confirm "
+		   "the flight again, or the booking expires."),
 	[NOTE_NO_ROOM] =
 		N_("Left out: no pads are free between the aircraft's other "
 		   "legs. Delay its later legs, and book again."),
@@ -83,27 +90,29 @@ static const char *const texts[] = {
 		   "flights again."),
 	[NOTE_TOO_FAR] =
 		N_("A flight that is not confirmed, or whose two slots "
-		   "overlap, moves by less than a day at a time."),
+		   "overlap, can only be moved by less than a day at a time."),
 	[NOTE_TAKEN] = N_("{3} has {0}."),
 	[NOTE_CLOSED] = N_("The pad is closed: {0}."),
 	[NOTE_RULE] = N_("The port's hours or rules forbid {0}. {2}"),
 	[NOTE_BUSY] = N_("The aircraft has another leg at that time: {0}."),
-	[NOTE_PAST] = N_("This time is past, or too soon for the port."),
+	[NOTE_PAST] = N_("This time is in the past, or too soon for the port "
+			 "to accept."),
 	[NOTE_HORIZON] = N_("You can book 30 days ahead at most."),
-	[NOTE_PAIR_TIME] = N_("A landing starts at least a minute, and at most "
-			      "a day, after its take-off."),
-	[NOTE_STATE] = N_(
-		"This flight is cleared or under way, so it stays as it is."),
+	[NOTE_PAIR_TIME] = N_("A landing must start at least a minute, and at "
+			      "most a day, after its take-off."),
+	[NOTE_STATE] = N_("This flight is cleared or under way, so it cannot "
+			  "be changed."),
 	[NOTE_UNKNOWN_PAD] = N_("There is no such port or pad: {2}."),
 	[NOTE_UNKNOWN_RESERVATION] =
 		N_("Your company has no reservation with this id."),
 	[NOTE_NO_ORDER] = N_("These flights need each other's slots. Change "
 			     "one of them first."),
-	[NOTE_NOTHING] = N_("This applies to no selected flight or day. A "
-			    "flight that is cleared or flown stays as it is."),
+	[NOTE_NOTHING] = N_(
+		"This request applies to none of the selected flights or days. "
+		"A flight that is cleared or flown cannot be changed."),
 	[NOTE_MALFORMED] =
 		N_("A time, length, tier or aircraft of this request is not "
-		   "valid. A slot lasts from a second to 24 hours."),
+		   "valid. A slot must last between one second and 24 hours."),
 };
 
 const char *plan_note_word(enum plan_note_kind kind)
@@ -121,14 +130,15 @@ const char *plan_note_word(enum plan_note_kind kind)
 static const char *sequel_of(const struct plan_note *note)
 {
 	if (note->kind == NOTE_LATER)
-		return N_("This is the first free time after that.");
+		return N_("This is the first free time after the closure.");
 	if (note->kind != NOTE_NO_ROOM)
 		return NULL;
 	return note->closed_until == PLAN_NO_END
-		       ? N_("Left out: book it again when it is open.")
-		       : N_("Left out: after that, the flight does not fit "
-			    "into the aircraft's day. Delay the later legs, or "
-			    "book another day.");
+		       ? N_("Left out: book the flight again when the closure "
+			    "has ended.")
+		       : N_("Left out: after the closure, the flight does not "
+			    "fit into the aircraft's schedule for that day. "
+			    "Delay the later legs, or book another day.");
 }
 
 /* Return a note's sentences with their placeholders. They can be in `out`. */

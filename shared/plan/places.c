@@ -291,8 +291,8 @@ bool places_take(struct place_list *list, struct landing_place *place,
 		place->end = place->start + PLACES_SLOT_MS_MIN;
 	else
 		refuse(place,
-			N_("A rule of the port forbids it, or the landing "
-			   "has moved in the last 2 minutes."));
+			N_("A rule of the port forbids this landing, or the "
+			   "landing was already moved in the last 2 minutes."));
 	return place->is_tried;
 }
 

@@ -193,8 +193,9 @@ static struct pad_obstacle obstacle_of_lock(
 	if (is_now && locked_share(port, name, &question->landing,
 			      question->now) != NULL)
 		return (struct pad_obstacle){PLACE_LOCKED,
-			N_("No port has seen this flight leave, and such an "
-			   "emergency of your company holds another pad "
+			N_("No port has reported this flight's take-off, and "
+			   "another emergency of your company without a "
+			   "reported take-off already locks another pad "
 			   "here.")};
 	return (struct pad_obstacle){0};
 }

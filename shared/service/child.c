@@ -170,7 +170,7 @@ const char *child_windows_fault(const char *command, const char *settings)
 	if (kept == size || strncmp(line, "#!", 2) != 0)
 		return NULL;
 	return is_marked ? "begins with a byte order mark"
-			 : "has the line ends of Windows (CR LF)";
+			 : "has Windows line endings (CR LF)";
 }
 
 bool child_has_ended(const struct child *child)

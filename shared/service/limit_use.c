@@ -50,7 +50,7 @@ const char *limit_text(char room[LIMIT_TEXT_SIZE], struct limit_use use)
 			kind->name, twice);
 	else
 		snprintf(room + size, left,
-			"No network can have more: plan a second one for a "
-			"part of the region");
+			"This limit cannot be raised further: plan a second "
+			"network for a part of the region");
 	return room;
 }

@@ -27,9 +27,10 @@ static _Noreturn void end_without_room(size_t size)
 		size / 1000000,
 		space.rlim_cur != RLIM_INFINITY ||
 				data.rlim_cur != RLIM_INFINITY
-			? "Remove the limit of this process: ulimit -v and -d, "
-			  "or LimitAS and LimitDATA of systemd. MemoryMax "
-			  "limits the memory that is used"
+			? "Remove this process's limits on address space and "
+			  "data size: ulimit -v and -d, or LimitAS and "
+			  "LimitDATA in systemd. To limit actual memory use, "
+			  "set MemoryMax instead"
 			: "Let the kernel overcommit: sysctl "
 			  "vm.overcommit_memory=0");
 	log_flush();

@@ -436,7 +436,8 @@ static void check_option_names(const struct options *options,
 	while ((found = getopt_long(argc, argv, "-:", names, NULL)) != -1) {
 		const char *word = argv[optind - 1];
 		if (found == ':')
-			options_refuse(options, word, "it needs a value");
+			options_refuse(
+				options, word, "this option needs a value");
 		if (found != '?' || optopt != 0)
 			continue;
 
@@ -459,8 +460,8 @@ void options_read_arguments(struct options *options, int argc, char **argv)
 
 	streams_open();
 	snprintf(config_doc, sizeof(config_doc),
-		"read settings from FILE, with \"option = value\" in each "
-		"line; the command line has priority%s",
+		"read settings from FILE, with \"option = value\" on each "
+		"line; the command line takes precedence%s",
 		options->config_note != NULL ? options->config_note : "");
 	options->config = NULL;
 	for (size_t i = 0; i < count; i++) {

@@ -266,8 +266,8 @@ void parties_free(struct parties *parties)
 static const char REMOVED[] = N_(
 	"this device was removed from its company; make a new key, and ask a "
 	"manager of the company to add it");
-static const char ENDED[] = N_(
-	"this device has ended; ask a manager of its company for a later end");
+static const char ENDED[] = N_("this device's access has expired; ask a "
+			       "manager of its company to extend it");
 static const char REPLACED[] =
 	N_("this key was replaced by the authority; use "
 	   "the new key, or one of the company's devices");

@@ -15,7 +15,7 @@ static const char *const sentences[] = {
 	N_("unexpected argument; this command takes only options"),
 	N_("too many arguments; put a value with spaces in quotes"),
 	N_("no such option"),
-	N_("it needs a value"),
+	N_("this option needs a value"),
 	N_("given twice; remove the duplicate"),
 	N_("not a text file of at most 64 KiB; check the path of --config"),
 	TEXT_FILE_NOT_UTF8,

@@ -46,17 +46,17 @@ const char *pad_position_read(struct perch_pad_position *out, const char *text)
 		return is_swapped(text)
 			       ? N_("latitude and longitude are swapped; write "
 				    "the latitude first")
-			       : N_("this is no position; write "
+			       : N_("this is not a valid position; write "
 				    "LATITUDE,LONGITUDE in degrees, like "
 				    "35.549612,139.779834");
 	if (at[0] == 0 && at[1] == 0)
-		return N_("0,0 is what a receiver shows without a fix; wait "
-			  "for a fix, and read the position again");
+		return N_("0,0 is what a GPS receiver shows without a fix; "
+			  "wait for a fix, and read the position again");
 	if (step > STEP_DEGREES_MAX)
-		return N_("too few digits for a pad, because the last one is "
-			  "worth over 3 m; give 5 or more decimals of a "
-			  "degree, with any zeros at the end, or tenths of a "
-			  "second");
+		return N_("too few digits for a pad: the position is coarser "
+			  "than 3 m; give degrees with 5 or more decimals, "
+			  "including trailing zeros, or seconds with at least "
+			  "1 decimal");
 
 	out->latitude = at[0];
 	out->longitude = at[1];
@@ -69,10 +69,10 @@ const char *pad_position_read_elevation(
 	double metres;
 
 	if (text == NULL)
-		return N_("the pad's elevation is missing; give its metres "
-			  "above mean sea level, as a ground station shows "
-			  "them for an aircraft on the pad, and not above the "
-			  "ground or the ellipsoid");
+		return N_("the pad's elevation is missing; give it in metres "
+			  "above mean sea level, not above the ground or the "
+			  "ellipsoid. A ground station shows this value for an "
+			  "aircraft on the pad");
 
 	bool is_number =
 		!number_is_hexadecimal(text) && number_scan(&text, &metres);
@@ -80,8 +80,8 @@ const char *pad_position_read_elevation(
 	(void)scan_text(&text, "m");
 	if (!is_number || *text != '\0' || metres < ELEVATION_M_MIN ||
 		metres > ELEVATION_M_MAX)
-		return N_("this is no elevation; write metres above mean sea "
-			  "level, from -450 to 9000, like 12.5");
+		return N_("this is not a valid elevation; write metres above "
+			  "mean sea level, from -450 to 9000, like 12.5");
 	out->elevation = metres;
 	return NULL;
 }
@@ -115,8 +115,8 @@ const char *pad_position_check(
 	double north = pad->latitude, east = pad->longitude;
 	bool is_japan = north > 20 && north < 46 && east > 122 && east < 155;
 	const char *minus =
-		N_("a minus is lost or too many, here or in the port's "
-		   "location; south and west are negative");
+		N_("a minus sign is missing or superfluous, here or in the "
+		   "port's location; south and west are negative");
 	const struct {
 		bool applies;
 		double north, east;
@@ -134,8 +134,8 @@ const char *pad_position_check(
 				0.0046017,
 			east - 0.000046038 * north - 0.000083043 * east +
 				0.010040,
-			N_("the numbers seem to be in the old Tokyo datum; "
-			   "convert them to WGS 84. If they are right, move "
+			N_("the coordinates seem to be in the old Tokyo datum; "
+			   "convert them to WGS 84. If they are correct, move "
 			   "the port's location nearer to this pad")},
 	};
 	uint64_t cm = distance_cm(north, east, port);
@@ -152,6 +152,7 @@ const char *pad_position_check(
 	}
 	return cm <= PAD_TO_PORT_CM_MAX
 		       ? NULL
-		       : N_("a pad is within 400 m of its port's location; "
-			    "check both on a map, and correct the wrong one");
+		       : N_("a pad must be within 400 m of its port's "
+			    "location; check both positions on a map, and "
+			    "correct the wrong position");
 }

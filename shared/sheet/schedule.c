@@ -220,7 +220,7 @@ static void read_alternate(const struct schedule *self, struct sheet *sheet,
 	} else if (sheet->cells[SCHEDULE_ALTERNATE][0] == '\0' &&
 		   sheet->cells[SCHEDULE_ALTERNATE_PAD][0] != '\0') {
 		sheet_refuse(sheet, SCHEDULE_ALTERNATE_PAD,
-			N_("this pad has no port; name the port in the column "
+			N_("this pad has no port; enter the port in the column "
 			   "alternate"));
 	}
 }
@@ -244,7 +244,8 @@ static void read_flight(
 			lands > leaves + PAIR_FLIGHT_MS_MAX))
 		sheet_refuse(sheet, SCHEDULE_ARRIVAL,
 			N_("the arrival must be 1 minute to 24 hours after the "
-			   "departure; each time is on its own port's clock"));
+			   "departure; each time is the local time of its "
+			   "port"));
 }
 
 /* Report if an earlier row has the aircraft at the same time. */
@@ -261,8 +262,8 @@ static void check_overlap(const struct schedule *self, struct sheet *sheet,
 			sheet_mistake(sheet, SCHEDULE_DEPARTURE,
 				N_("this overlaps the aircraft's flight in row "
 				   "%zu; a flight lasts to the end of its "
-				   "landing "
-				   "slot, so move one or shorten the slot"),
+				   "landing slot, so move one of the flights "
+				   "or shorten the slot"),
 				other->row);
 	}
 }

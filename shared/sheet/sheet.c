@@ -238,8 +238,8 @@ static bool read_cells(struct sheet *self, const char **faults)
 			   "quotation marks"));
 	else if (last > SHEET_WIDTH_MAX)
 		sheet_mistake(self, SHEET_NO_COLUMN,
-			N_("a file has %d columns at most; remove the columns "
-			   "that are not imported"),
+			N_("a file may have at most %d columns; remove the "
+			   "columns that are not imported"),
 			SHEET_WIDTH_MAX);
 	return has_value;
 }
@@ -458,8 +458,9 @@ static void take_match(
 	self->file_columns[match->position - 1].is_ignored = false;
 	if (match->likeness == SLIP) {
 		sheet_mistake(self, column,
-			N_("column %zu has almost this heading; correct the "
-			   "spelling, or rename that column"),
+			N_("the heading of column %zu looks like a misspelling "
+			   "of this heading; correct the spelling, or rename "
+			   "that column"),
 			match->position);
 	} else if (match->rival != 0) {
 		self->file_columns[match->rival - 1].is_ignored = false;
@@ -638,7 +639,8 @@ bool sheet_next(struct sheet *self)
 			continue;
 		if (self->rows_read++ >= self->rows_max) {
 			sheet_mistake(self, SHEET_NO_COLUMN,
-				N_("a file has %d rows at most; split it"),
+				N_("a file may have at most %d rows; split the "
+				   "file"),
 				(int)self->rows_max);
 			self->rest.size = 0;
 		} else if (check_required(self, faults)) {

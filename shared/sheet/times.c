@@ -90,13 +90,13 @@ static const char *resolve_offset(time_ms *out, const struct written_time *time,
 
 	if ((time->may_be_period || time->is_offset_derived) &&
 		at_port != shown)
-		return N_("the port's clock has another offset then; give the "
-			  "port's own time");
+		return N_("the port has a different UTC offset at that time; "
+			  "give the port's local time");
 	/* The row's date could be that of either clock. */
 	if (!time->has_date && at_port / LOCAL_DAY_MS != shown / LOCAL_DAY_MS)
-		return N_("the port has another date at this time; add the "
-			  "date, as in 2027-01-31T23:00Z, or give the port's "
-			  "own time");
+		return N_("this time falls on a different date at the port; "
+			  "add the date, as in 2027-01-31T23:00Z, or give the "
+			  "port's local time");
 
 	*out = at;
 	return NULL;
@@ -109,9 +109,8 @@ const char *sheet_time_resolve(time_ms *out, const struct written_time *time,
 	time_ms found = 0;
 
 	if (time->has_date && llabs(time->date - date) > LOCAL_DAY_MS)
-		return N_(
-			"this is more than a day from the row's date; correct "
-			"one of them");
+		return N_("this time is more than a day from the row's date; "
+			  "correct the time or the date");
 	if (time->has_offset)
 		return resolve_offset(out, time, shown, clock);
 

@@ -38,7 +38,7 @@
 enum { PATH_SIZE = 4096 };
 
 #define VOTE "vote"
-#define KEEP_IT "Keep it, and name another directory"
+#define KEEP_IT "Keep that directory, and back up to another one"
 
 /* The directories `log` and `index`. */
 struct parts {
@@ -184,7 +184,7 @@ static enum err join(const struct backup *backup, char why[BACKUP_WHY])
 	if (last->acked < vote.base) {
 		snprintf(why, BACKUP_WHY,
 			"%.120s ends with block %llu, and the node has deleted "
-			"or skipped the next ones. " KEEP_IT,
+			"or skipped the following blocks. " KEEP_IT,
 			backup->to, (unsigned long long)last->acked);
 		return ERR_EXISTS;
 	}
@@ -221,9 +221,9 @@ static enum err check_snapshot(struct backup *backup, char why[BACKUP_WHY])
 
 	backup->copies_all |= err == ERR_DAMAGED;
 	snprintf(why, BACKUP_WHY,
-		"%.120s/" SNAPSHOT_DIRECTORY " is damaged, or lacks the state "
-		"before the log, so nothing was copied. Restart the node, "
-		"which repairs it",
+		"%.120s/" SNAPSHOT_DIRECTORY
+		" is damaged, or lacks the snapshot from which the log starts, "
+		"so nothing was copied. Restart the node to repair it",
 		backup->directory);
 	return ERR_DAMAGED;
 }
@@ -249,7 +249,7 @@ static enum err explain_damage(
 		last->generation != backup->vote.generation)
 		snprintf(why, BACKUP_WHY,
 			"the node's log was reset after block %llu, and does "
-			"not continue the one in %.120s. " KEEP_IT,
+			"not continue the log in %.120s. " KEEP_IT,
 			(unsigned long long)deleted, backup->to);
 	else
 		snprintf(why, BACKUP_WHY,
@@ -280,7 +280,7 @@ static enum err check(struct backup *backup, char why[BACKUP_WHY])
 	if (err == ERR_DAMAGED)
 		snprintf(why, BACKUP_WHY,
 			"%.120s/index is damaged, so nothing was copied. "
-			"Restart the node, which repairs it",
+			"Restart the node to repair it",
 			backup->directory);
 	if (err == ERR_OK)
 		err = check_snapshot(backup, why);
@@ -435,18 +435,19 @@ static enum err compare(struct backup *backup, char why[BACKUP_WHY])
 	if (common == tip && tip < held)
 		snprintf(why, BACKUP_WHY,
 			"%.120s has the blocks up to %llu, but the node only "
-			"up "
-			"to %llu, so nothing was copied. If the node got an "
-			"older backup by mistake, restore this one. If it "
-			"recovers, try again later. Else keep it, and name "
+			"up to %llu, so nothing was copied. If the node was "
+			"restored from an older backup by mistake, restore "
+			"this backup. If the node is recovering, try again "
+			"later. Otherwise keep this backup, and back up to "
 			"another directory",
 			backup->to, (unsigned long long)held,
 			(unsigned long long)tip);
 	else if (common < last->backup_final || is_restored)
 		snprintf(why, BACKUP_WHY,
-			"%.120s has the blocks up to %llu, and the node has "
-			"other ones after %llu, so nothing was copied. The "
-			"nodes got an older backup, or were reset. " KEEP_IT,
+			"%.120s has the blocks up to %llu, but the node has "
+			"different blocks after %llu, so nothing was copied. "
+			"The nodes were restored from an older backup, or were "
+			"reset. " KEEP_IT,
 			backup->to, (unsigned long long)held,
 			(unsigned long long)common);
 	else
@@ -525,7 +526,7 @@ static enum err open_parts(
 	if (err != ERR_OK || faccessat(out->index.fd, "CURRENT", F_OK, 0) == 0)
 		return err;
 	snprintf(why, BACKUP_WHY,
-		"%.90s/index is missing: start the node once, which fills it",
+		"%.90s/index is missing: start the node once to create it",
 		directory);
 	return ERR_NOT_FOUND;
 }
@@ -627,7 +628,7 @@ static enum err replace(const struct backup *backup, const char *fresh,
 		return ERR_OK;
 	snprintf(why, BACKUP_WHY, "%.100s cannot be replaced: %.40s%s", to,
 		strerror(errno),
-		errno == EINVAL ? "; name another directory" : "");
+		errno == EINVAL ? "; use another directory" : "");
 	return ERR_IO;
 }
 
@@ -730,8 +731,7 @@ enum err backup_verify(
 
 	if (!has_entry(directory, "log/" VOTE)) {
 		snprintf(why, BACKUP_WHY,
-			"%.120s has no log of blocks; check the path",
-			directory);
+			"%.120s has no block log; check the path", directory);
 		return ERR_NOT_FOUND;
 	}
 
@@ -739,10 +739,9 @@ enum err backup_verify(
 	if (err == ERR_DAMAGED)
 		snprintf(why, BACKUP_WHY,
 			"%.120s is damaged from block %llu on, and a node "
-			"would "
-			"remove all later blocks. Take another copy. If there "
-			"is none, keep this one, and start the node once with "
-			"a copy of it",
+			"would remove all later blocks. Use another backup. If "
+			"there is none, preserve this backup, and start the "
+			"node once with a copy of it",
 			directory, (unsigned long long)(bad > 0 ? bad : 1));
 
 	/* A node rebuilds the index only from a log that has all blocks. */
@@ -752,7 +751,7 @@ enum err backup_verify(
 		err = index_open_whole(&index, directory, why);
 		if (err == ERR_DAMAGED)
 			snprintf(why, BACKUP_WHY,
-				"%.120s/index is damaged. Take another copy",
+				"%.120s/index is damaged. Use another backup",
 				directory);
 		index_close(&index);
 	}
@@ -762,8 +761,8 @@ enum err backup_verify(
 		err = ERR_DAMAGED;
 		snprintf(why, BACKUP_WHY,
 			"%.120s/" SNAPSHOT_DIRECTORY
-			" is damaged, or lacks the "
-			"state before the log. Take another copy",
+			" is damaged, or lacks the snapshot from which the log "
+			"starts. Use another backup",
 			directory);
 	}
 

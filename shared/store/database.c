@@ -77,8 +77,8 @@ _Noreturn static void stop(
 		database_mark_damaged(database);
 	}
 	fprintf(stderr,
-		"perch: %s: a %s failed: %s; %s. Stopped at once; start "
-		"again.\n",
+		"perch: %s: a %s failed: %s; %s. The program has stopped; "
+		"start it again.\n",
 		database->where, action, error, fix);
 	abort();
 }

@@ -377,8 +377,8 @@ void disk_failed(
 			: "check the disk (dmesg, smartctl) and start again";
 
 	fprintf(stderr,
-		"perch: %s/%s: %s failed: %s; %s. Stopped at once; nothing "
-		"that was acknowledged is lost.\n",
+		"perch: %s/%s: %s failed: %s; %s. The program has stopped; "
+		"nothing that was acknowledged is lost.\n",
 		disk->where, name, what, strerror(-error), fix);
 	abort();
 }

@@ -20,8 +20,9 @@
 const struct database_kind index_database = {
 	.name = "index",
 	.format = "perch-index 7",
-	.if_found = "the next start removes it, and the log rebuilds it",
-	.if_refused = "remove it: the log rebuilds it",
+	.if_found = "the next start removes the index, and rebuilds it from "
+		    "the block log",
+	.if_refused = "remove it; it is rebuilt from the block log",
 	.if_dropped = "they are rebuilt from the block log",
 	/* Only questions about old transactions read many tables. */
 	.open_tables_max = 64,

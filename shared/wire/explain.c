@@ -201,11 +201,11 @@ static bool check_text(
 		}
 		if (next.code == 0xfffd)
 			return wrong(walk, text.data + at,
-				"`%s` is not UTF-8 there", name);
+				"`%s` is not UTF-8 at this byte", name);
 		if (walk->hidden_wrong)
 			return wrong(walk, text.data + at,
 				"write `%s` without U+%04" PRIX32
-				", which cannot be seen",
+				", which is invisible",
 				name, next.code);
 		at += next.size;
 	}
@@ -352,7 +352,7 @@ static bool walk_part(struct table_walk *walk, const char *part,
 
 	if (walk->text != NULL)
 		snprintf(walk->text, EXPLAIN_TEXT_SIZE,
-			"%s has %zu bytes, but %zu are the limit", part,
+			"%s has %zu bytes, but the limit is %zu", part,
 			bytes.size, rule->bytes_max);
 	return false;
 }

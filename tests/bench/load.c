@@ -60,7 +60,9 @@ static struct setting settings[] = {
 		"reserve at distant ports in turn, not at neighbours"},
 	{"prove", NULL, "verify the signatures of each block, as wallets do"},
 	{"node", "NAME", "ask only this node"},
-	{"chain", "NAME", "chain of the genesis (default: its first one)"},
+	{"chain", "NAME",
+		"chain to use, if the genesis defines several (default: the "
+		"first chain)"},
 	{"wallets", "N", "number of wallets (1)", "1"},
 	{"seed", "N", "first window", "0"},
 	{"live", "N", "most live reservations (60000)", "60000"},

@@ -34,9 +34,10 @@ def test_a_price_for_some_days(cluster):
     assert (old["effect"], old["expression"]) == ("replaced", "300"), old
 
     answer = said(cluster, *price, "--price", "350")
-    assert "no longer applies: 300 JPY" in answer and "stays for its own time: 100 JPY" in answer, (
-        answer
-    )
+    assert (
+        "no longer applies: 300 JPY" in answer
+        and "still applies in its own period: 100 JPY" in answer
+    ), answer
     cluster.wallet(*price, "--remove", "--from", "+144h")
     made = [
         receipt(cluster, "alice", "reserve", "--port=haneda", "--max-price=350", "--from", start)

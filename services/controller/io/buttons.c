@@ -86,8 +86,8 @@ static void on_line(struct buttons *buttons, const struct driver_setup *setup)
 
 	text_make_plain(buttons->line);
 	log_warn("buttons",
-		"\"%s\" names no known pad; print a pad of this "
-		"port and the word stop, like \"A stop\"",
+		"\"%s\" does not contain a pad of this port; the button "
+		"program must print a pad and the word stop, like \"A stop\"",
 		buttons->line);
 }
 
@@ -110,8 +110,8 @@ static void on_failure(struct buttons *buttons, const char *cause)
 {
 	buttons->failed_at = buttons->now;
 	log_warn("buttons",
-		"\"%s\" does not run (%s), so the pads are "
-		"unusable; it starts again in %d s",
+		"\"%s\" is not running (%s), so the pads are unusable; "
+		"restarting it in %d s",
 		command_of(buttons), cause, RESTART_MS / 1000);
 }
 

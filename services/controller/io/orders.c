@@ -126,10 +126,11 @@ static bool set_aside(const struct orders *orders, const struct image *image)
 		return false;
 
 	log_warn("journal",
-		"%s/journal is of an earlier release, so it is not read, and "
-		"is now journal.old. A stop or a movement that only this file "
-		"had is not on the ledger; look at the pads, and use "
-		"perch-wallet stop-pad, landed or departed",
+		"%s/journal is from an earlier release, so it was not read, "
+		"and was renamed to journal.old. Stops and movements that were "
+		"recorded only in this file are missing from the ledger; "
+		"inspect the pads, and report them with perch-wallet stop-pad, "
+		"landed or departed",
 		orders->path);
 	return true;
 }
@@ -148,8 +149,7 @@ static enum err load(struct orders *orders, const struct file_kind *kind,
 	if (got < 0)
 		snprintf(why, ORDERS_WHY,
 			"%s/%s cannot be read (%s), so the controller cannot "
-			"tell "
-			"%s; make it readable",
+			"determine %s; make the file readable",
 			orders->path, kind->name, strerror(errno),
 			kind->meaning);
 	if (fd >= 0)
@@ -167,11 +167,9 @@ static enum err load(struct orders *orders, const struct file_kind *kind,
 			orders->path, kind->name, FORMAT_REFUSAL);
 	if (err == ERR_DAMAGED)
 		snprintf(why, ORDERS_WHY,
-			"%s/%s is damaged, so the controller cannot tell %s; "
-			"check "
-			"on site that nothing moves on any pad of this port, "
-			"then "
-			"remove that file and start again",
+			"%s/%s is damaged, so the controller cannot determine "
+			"%s; check on site that nothing moves on any pad of "
+			"this port, then remove that file and start again",
 			orders->path, kind->name, kind->meaning);
 	return err;
 }
@@ -194,13 +192,14 @@ enum err orders_open(
 		 * controller would see the other one's orders. */
 		if (err == ERR_IN_USE)
 			snprintf(why, ORDERS_WHY,
-				"another controller of %s runs, and keeps its "
-				"orders in %s; stop that one first",
+				"another controller of %s is running, and "
+				"stores its orders in %s; stop that controller "
+				"first",
 				port, folder);
 		else
 			snprintf(why, ORDERS_WHY,
-				"%s; orders are kept there: name a folder that "
-				"can be written to (--data)",
+				"%s; the controller stores its orders there, "
+				"so specify a writable folder with --data",
 				cause);
 		return err;
 	}
@@ -336,9 +335,10 @@ enum err orders_submit(struct orders *orders, size_t pad,
 		const char *other = interlock_find_blocking(
 			interlock, pad, movement->aircraft);
 
-		snprintf(why, ORDERS_WHY, "pad %s is not given to %s: %s %s",
+		snprintf(why, ORDERS_WHY,
+			"pad %s cannot be assigned to %s: %s %s",
 			interlock->pads[pad].name, movement->aircraft,
-			other == NULL ? "it was not measured empty"
+			other == NULL ? "the pad has not been measured as empty"
 				      : "first wait for",
 			other == NULL ? "" : other);
 		return ERR_BUSY;

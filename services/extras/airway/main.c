@@ -37,43 +37,44 @@ static struct setting settings[] = {
 	{"genesis", "FILE", "genesis file, which defines the network", NULL,
 		true},
 	{"company", "ID=FILE...",
-		"id of a company, which its tokens may have as operator_id, "
-		"and the key file of its "
-		"operator, or of a device with the role book; once for each "
-		"company",
+		"a company's id, which its tokens may contain as operator_id, "
+		"and the company's key file: the operator's own key, or the "
+		"key of a device with the role book. Repeat the option for "
+		"each company",
 		NULL, true},
 	{"user", "USER=ID...",
-		"operator_id in a user's tokens, and the user's company; once "
-		"for each user"},
+		"the operator_id in a user's tokens, and the id of the user's "
+		"company. Repeat the option for each user"},
 	{"rescind", "ID=BY...",
-		"the company ID lets the company BY, an airway's operator, "
-		"read and cancel its reservations"},
+		"allow the company BY, an airway operator, to read and cancel "
+		"the reservations of the company ID"},
 	{"key", "FILE",
 		"key file of an enrolled observer, for the connections to the "
-		"nodes (default: that of a company)"},
+		"nodes (default: the key of one of the companies)"},
 	{"data", "DIR",
 		"directory of the service's database, for data that is not on "
 		"the ledger, such as descriptions of ports",
 		NULL, true},
 	{"jwt-keys", "FILE",
-		"keys of the tokens' issuer: a JWKS, a JWK, or a public key in "
-		"PEM; it is read again when it changes",
+		"file with the token issuer's keys: a JWKS, a JWK, or a public "
+		"key in PEM; the file is reloaded when it changes",
 		NULL, true},
-	{"jwt-issuer", "TEXT", "claim iss that a token must have", NULL, true},
-	{"jwt-audience", "TEXT", "claim aud that a token must have", NULL,
-		true},
+	{"jwt-issuer", "TEXT", "value that the claim iss of a token must have",
+		NULL, true},
+	{"jwt-audience", "TEXT",
+		"value that the claim aud of a token must have", NULL, true},
 	{"listen", "HOST:PORT",
 		"address of the service, like [::]:8081 for all of IPv4 and "
 		"IPv6 (default: 127.0.0.1:8081, which only this machine can "
 		"reach)",
 		"127.0.0.1:8081"},
 	{"owner", "ID",
-		"company that may describe ports, and sees those that are not "
-		"public"},
+		"id of the company that may edit the descriptions of ports, "
+		"and can see ports that are not public"},
 	{"controller", "FILE...",
-		"key file of a port's controller or of its device, with which "
-		"the owner closes "
-		"and opens its pads, and sets their prices"},
+		"key file of a port's controller, or of a device of that port. "
+		"The service uses this key when the owner (--owner) closes or "
+		"opens the port's pads, or sets their prices"},
 	{"port-id", "ID=PORT/PAD...",
 		"dronePortId of a pad (default: PORT for a port's first pad, "
 		"and PORT.PAD for the others)"},
@@ -81,29 +82,33 @@ static struct setting settings[] = {
 		"serial number on the ledger for an aircraftId (default: the "
 		"UUID without dashes)"},
 	{"no-outside-ports", NULL,
-		"every flight begins and ends at a port of the ledger, so a "
-		"single end of up to 15 minutes is a round trip"},
+		"declare that every flight begins and ends at a port of the "
+		"ledger. A booking of only a take-off or only a landing, of up "
+		"to 15 minutes, is then treated as a round trip"},
 	{"max-untold", "AMOUNT",
-		"highest amount in yen that is signed without a quote to the "
-		"caller: a window whose price it has not asked for, an hour of "
-		"overstay above the quoted rate, or a booking's alternate "
-		"(default: 0)",
+		"highest amount in yen that the service accepts without having "
+		"quoted it to the caller. The limit applies to a window whose "
+		"price the caller has not requested, to an hour of overstay "
+		"above the quoted rate, and to a booking's alternate (default: "
+		"0)",
 		"0"},
 	{"api-key", "HASH",
-		"SHA-256 of the header ASSET-API-Key, as hex; without it, "
+		"SHA-256 hash, in hex, of the value that the header "
+		"ASSET-API-Key must have; without this option, "
 		"publicDataExtract is refused"},
 	BROKER_SETTINGS,
 	TELEMETRY_SETTING,
-	{"chain", "NAME", "chain of the genesis (default: its first one)"},
-	{"node", "NAME", "node to ask first"},
+	{"chain", "NAME",
+		"chain to use, if the genesis defines several (default: the "
+		"first chain)"},
+	{"node", "NAME", "node to contact first"},
 	{"timeout", "TIME",
 		"how long a call waits for the ledger before it reports an "
 		"unknown outcome, up to 4m (default: 20s)",
 		"20s"},
 	{"lang", "LANG",
-		"language of errors without Accept-Language: en or ja "
-		"(default: "
-		"that of the locale)"},
+		"language of error messages for requests without "
+		"Accept-Language: en or ja (default: the locale's language)"},
 	{"log-level", "LEVEL",
 		"lowest level that is logged: debug, info (default), warn or "
 		"error",
@@ -158,8 +163,8 @@ static const char *add_company(char *word)
 		return "use the form OPERATOR_ID=alice.key, with an id without "
 		       "spaces";
 	if (airway.company_count == COMPANIES_MAX)
-		return "one service has 250 companies at most; start another "
-		       "one";
+		return "too many companies; the limit is 250 per service, so "
+		       "start another service";
 
 	struct company *company = &airway.companies[airway.company_count];
 	company->id = id;
@@ -168,7 +173,8 @@ static const char *add_company(char *word)
 		other++) {
 		if (strcmp(other->id, id) == 0 ||
 			key_equal(&other->pair.key, &company->pair.key))
-			return "give each company an id and a key of its own";
+			return "each company needs a unique id and a unique "
+			       "key";
 	}
 
 	const char *owner = options_text(&options, "owner");
@@ -191,7 +197,7 @@ static const char *add_rescind(char *word)
 static const char *add_controller(char *word)
 {
 	if (airway.controller_count == CONTROLLER_KEYS_MAX)
-		return "too many controller keys; one service has 64 at most";
+		return "too many controller keys; the limit is 64 per service";
 	read_key(&airway.controllers[airway.controller_count++], word);
 	return NULL;
 }
@@ -200,7 +206,7 @@ static const char *add_alias(char *word)
 {
 	const char *uuid = strsep(&word, "=");
 	if (airway.alias_count == ALIASES_MAX)
-		return "given too often; one service takes 1024 at most";
+		return "given too often; the limit is 1024 per service";
 	struct alias *alias = &airway.aliases[airway.alias_count++];
 	if (word == NULL || word[0] == '\0' ||
 		!uuid_read(&alias->aircraft, uuid))
@@ -222,14 +228,15 @@ static const char *add_pad_alias(char *word)
 		return "use the form OPERATOR-MAKER-101=haneda/A, with an ID "
 		       "of 100 bytes at most";
 	if (airway.pad_alias_count == ALIASES_MAX)
-		return "given too often; one service takes 1024 at most";
+		return "given too often; the limit is 1024 per service";
 
 	for (size_t i = 0; i < airway.pad_alias_count; i++) {
 		const struct pad_alias *other = &airway.pad_aliases[i];
 		if (strcmp(other->id, alias.id) == 0 ||
 			(strcmp(other->port, alias.port) == 0 &&
 				strcmp(other->pad, alias.pad) == 0))
-			return "give each pad one ID of its own";
+			return "each pad can have only one ID, and each ID "
+			       "must be unique";
 	}
 
 	airway.pad_aliases[airway.pad_alias_count++] = alias;

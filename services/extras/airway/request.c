@@ -86,9 +86,8 @@ void airway_forbid(struct airway_request *request)
 void airway_refuse_busy(struct airway_request *request)
 {
 	airway_refuse(request, HTTP_TOO_MANY_REQUESTS,
-		TEXT(request,
-			"too many calls of this company are open; wait for "
-			"their answers"));
+		TEXT(request, "too many calls of this company are in progress; "
+			      "wait for their responses"));
 }
 
 void airway_refuse_port(struct airway_request *request, const char *id)
@@ -149,7 +148,7 @@ bool airway_check_window(
 	if (start < end)
 		return true;
 	airway_refuse(request, HTTP_BAD_REQUEST,
-		TEXT(request, "give an end after the start"));
+		TEXT(request, "the end must be after the start"));
 	return false;
 }
 
@@ -241,10 +240,11 @@ void airway_explain(struct airway_request *request, const char *id)
 	if (refusal->has_quote)
 		append(text,
 			TEXT(request,
-				". It costs %llu %s now; ask resourcePriceList "
-				"for this window, and book again. If that "
-				"fails, an hour of overstay or the alternate "
-				"costs more than the service's --max-untold"),
+				". It costs %llu %s now; request "
+				"resourcePriceList for this window, and book "
+				"again. If the booking is still refused, an "
+				"hour of overstay or the alternate costs more "
+				"than the service's --max-untold"),
 			(unsigned long long)refusal->price, refusal->currency);
 
 	for (size_t i = 0; i < refusal->conflicts_count; i++) {

@@ -62,15 +62,15 @@ static void check_api_key(struct airway_request *request)
 	if (key.size > 0 && hash_equal(&hash, &request->airway->api_key))
 		request->company = &request->airway->open_data;
 	else
-		refuse_unknown(
-			request, "its ASSET-API-Key does not match --api-key");
+		refuse_unknown(request,
+			"the header ASSET-API-Key does not match --api-key");
 }
 
 static void check_token(struct airway_request *request, bool needs_owner)
 {
 	struct airway *airway = request->airway;
 	const char *value = header(request, "Authorization");
-	const char *why = "it has no bearer token", *id = NULL;
+	const char *why = "the request has no bearer token", *id = NULL;
 
 	if (strncasecmp(value, "Bearer ", 7) == 0)
 		id = tokens_verify(&airway->tokens, strrchr(value, ' ') + 1,
@@ -85,7 +85,7 @@ static void check_token(struct airway_request *request, bool needs_owner)
 		(!needs_owner || request->company == airway->owner))
 		return;
 
-	log_info("token", "refused a call: %s does not name %s",
+	log_info("token", "refused a call: %s does not list %s",
 		request->company == NULL ? "--company or --user" : "--owner",
 		id);
 	airway_forbid(request);
@@ -117,8 +117,8 @@ static void admit(struct airway_request *request)
 static void refuse_path(struct airway_request *request)
 {
 	airway_refuse(request, HTTP_NOT_FOUND,
-		TEXT(request, "there is no such call; check its method and its "
-			      "path"));
+		TEXT(request, "there is no such API endpoint; check the method "
+			      "and the path"));
 }
 
 /* Check the id in the path, and the credentials that the route needs. */
@@ -192,8 +192,8 @@ static bool read_input(struct airway_request *request)
 {
 	if (has_too_many_values(request->http.body)) {
 		airway_refuse(request, HTTP_CONTENT_TOO_LARGE,
-			TEXT(request,
-				"the body has more than %d values; send less"),
+			TEXT(request, "the body has more than %d values; send "
+				      "fewer values"),
 			BODY_MARKS_MAX);
 		return false;
 	}
@@ -237,8 +237,8 @@ static void refuse(struct http_request *http, enum http_error error)
 		break;
 	case HTTP_ERROR_LENGTH:
 		airway_refuse(request, HTTP_CONTENT_TOO_LARGE,
-			TEXT(request,
-				"the body has more than %zu bytes; send less"),
+			TEXT(request, "the body has more than %zu bytes; send "
+				      "a smaller body"),
 			http->body_max);
 		break;
 	case HTTP_ERROR_BUSY:

@@ -327,9 +327,9 @@ EXPORT(qr_code)(const uint8_t *text, size_t size)
 	QRcode *code = qr_code_of(view_of(text, size));
 
 	if (code == NULL)
-		return fail_with(ERR_LENGTH, "a QR code holds 1 to 4,296 "
-					     "letters of base45; pass the "
-					     "clearance on as a file");
+		return fail_with(ERR_LENGTH,
+			"a QR code holds 1 to 4,296 base45 characters; "
+			"transfer the clearance as a file instead");
 	size_t count = (size_t)(code->width * code->width);
 	for (size_t i = 0; i < count; i++)
 		code->data[i] &=

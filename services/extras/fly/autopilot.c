@@ -163,9 +163,9 @@ static void on_frame(struct autopilot *self, const struct mavlink_frame *frame,
 	if (is_other) {
 		if (self->other.at == 0)
 			outbox_note(&self->tracker.out,
-				N_("An autopilot at a second address is "
-				   "ignored. Give each aircraft its own "
-				   "address in --mavlink."));
+				N_("A second autopilot is sending from another "
+				   "address, and is ignored. Give each "
+				   "aircraft its own address in --mavlink."));
 		if (!has_second_aircraft(self) && !is_from(&self->other, from))
 			self->other = (struct autopilot_peer){*from, .at = now};
 	} else if (admit(self, &self->aircraft, frame, from, now)) {
@@ -251,8 +251,8 @@ struct autopilot *autopilot_open(const struct options *options)
 		udp_prepare(self->listener.fds[i]);
 	if (self->key == NULL && self->listener.is_public)
 		options_refuse(options, "mavlink",
-			N_("without a signature, any machine could send as "
-			   "the aircraft; give --mavlink-key, or listen at "
+			N_("without a signature, any machine could impersonate "
+			   "the aircraft; give --mavlink-key, or listen on "
 			   "127.0.0.1 behind a MAVLink router"));
 
 	/* Signals must reach the caller's thread. */

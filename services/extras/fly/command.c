@@ -37,17 +37,17 @@ enum {
 
 static const struct setting own[] = {
 	{"from", "PORT",
-		"port of the take-off (default: that of the aircraft's last "
-		"landing, or a random one)"},
+		"port of the take-off (default: the port of the aircraft's "
+		"last landing, or a random port)"},
 	{"pad", "NAME",
-		"pad of the take-off (default: that of the aircraft's last "
-		"landing, or a free one)"},
+		"pad of the take-off (default: the pad of the aircraft's last "
+		"landing, or a free pad)"},
 	{"to", "PORT",
-		"port of the landing; that of --from for a round trip "
-		"(default: a random other one)"},
+		"port of the landing; for a round trip, give the same port as "
+		"in --from (default: another port, chosen at random)"},
 	{"to-pad", "NAME",
-		"pad of the landing (default: that of the aircraft's next "
-		"take-off, or a free one)"},
+		"pad of the landing (default: the pad of the aircraft's next "
+		"take-off, or a free pad)"},
 	{"aircraft", "SERIAL",
 		"serial number of the aircraft (default: random)"},
 	{"depart", "TIME",
@@ -55,8 +55,8 @@ static const struct setting own[] = {
 		"2026-01-31T08:30:00Z",
 		"+3s"},
 	{"flight", "DURATION",
-		"time between the starts of both windows, at least 60s "
-		"(default: 60s)",
+		"time from the start of the take-off's window to the start of "
+		"the landing's window, at least 60s (default: 60s)",
 		"60s"},
 	{"for", "DURATION", "length of each window (default: 3m)", "3m"},
 	{"tier", "N",
@@ -69,16 +69,16 @@ static const struct setting own[] = {
 		"(default: 0)",
 		"0"},
 	{"divert", "DURATION",
-		"take another place when the aircraft has been unable to land "
-		"for this long, within --max-price; not with --no-hold "
-		"(default: wait, and list the places)"},
+		"divert to another pad, within --max-price, when the aircraft "
+		"has been unable to land for this long; cannot be combined "
+		"with --no-hold (default: wait, and list the possible pads)"},
 	{"clearance-out", "FILE",
-		"file for the newest clearance: first for the take-off, then "
-		"for the landing"},
+		"file to which the newest clearance is written: first the "
+		"take-off's clearance, then the landing's"},
 	{"mavlink", "ADDRESS",
 		"listen for an autopilot on this UDP address, like "
-		"127.0.0.1:14551, and book and clear its mission; needs "
-		"--aircraft"},
+		"127.0.0.1:14551, book the flights of its mission, and request "
+		"their clearances; needs --aircraft"},
 	{"mavlink-key", "FILE",
 		"file with the aircraft's signing passphrase, or its key as 64 "
 		"hex digits"},
@@ -86,15 +86,15 @@ static const struct setting own[] = {
 		"MAVLink system id of the aircraft; needed if several aircraft "
 		"share the link"},
 	{"hold", NULL,
-		"with --mavlink: hold the mission short of each pad until the "
-		"landing is cleared (default)"},
+		"with --mavlink: hold (pause) the mission before the aircraft "
+		"reaches each pad, until the landing is cleared (default)"},
 	{"no-hold", NULL,
-		"with --mavlink: never hold the mission; it then lands even "
-		"without a clearance, unless the pilot takes over"},
+		"with --mavlink: never hold the mission; the aircraft then "
+		"lands even without a clearance, unless the pilot takes over"},
 	{"field", "LAT,LON...",
-		"with --mavlink: declare the 30 m around this place to be a "
-		"field, where a mission takes off and lands without a "
-		"clearance; repeat the option for each field"},
+		"with --mavlink: declare the area within 30 m of this position "
+		"to be a field, where a mission may take off and land without "
+		"a clearance; repeat the option for each field"},
 	SETTINGS_STOPS,
 	SETTINGS_PRICE,
 	{0},
@@ -138,8 +138,8 @@ static int choose_ports(struct flight *flight)
 		return wallet_print_failure(wallet, &event);
 	if (event.ports->ports_count < 2)
 		return wallet_print_not_found(wallet,
-			"the network has fewer than two ports; name the same "
-			"port in --from and --to for a round trip");
+			"the network has fewer than two ports; specify the "
+			"same port in --from and --to for a round trip");
 	for (size_t i = 0; i < 2; i++) {
 		const char *other = flight->ports[1 - i];
 
@@ -427,7 +427,7 @@ static bool has_autopilot(const struct wallet *wallet)
 		for (size_t i = 0; i < sizeof(flown) / sizeof(*flown); i++) {
 			if (options_was_given(&wallet->options, flown[i] + 2))
 				wallet_refuse(wallet, flown[i],
-					"this needs --mavlink");
+					"this option needs --mavlink");
 		}
 		return false;
 	}
@@ -435,8 +435,8 @@ static bool has_autopilot(const struct wallet *wallet)
 	for (size_t i = 0; i < sizeof(planned) / sizeof(*planned); i++) {
 		if (options_was_given(&wallet->options, planned[i] + 2))
 			wallet_refuse(wallet, planned[i],
-				"with --mavlink, the mission decides this; "
-				"leave it out");
+				"with --mavlink, the mission determines this "
+				"value; leave the option out");
 	}
 	if (wallet_text(wallet, "aircraft") == NULL)
 		wallet_refuse(wallet, "--aircraft",
@@ -471,8 +471,9 @@ static void check_policy(const struct wallet *wallet, bool is_mission)
 			"a free pad");
 	if (is_mission && !options_flag(&wallet->options, "hold"))
 		wallet_refuse(wallet, "--divert",
-			"remove --no-hold; a mission that is not held would "
-			"land on the pad that it has given up");
+			"remove --no-hold; without a hold, the mission would "
+			"still land on the original pad after the diversion "
+			"has released it");
 }
 
 static int run_command(struct wallet *wallet)
@@ -514,17 +515,18 @@ const struct command fly_command = {
 	.name = "fly",
 	.doc = "Carry out a whole flight: reserve a take-off and a landing, "
 	       "request each clearance, and follow the flight until the pad is "
-	       "empty again. Ctrl-C aborts a take-off that was requested. "
-	       "After a revoked take-off or a colleague's go-around, `fly` "
-	       "waits for your `request-clearance`. If the aircraft cannot "
-	       "land, `fly` says why and lists the other places; only with "
-	       "--divert does it take one. With "
-	       "--mavlink, the flights are those of the autopilot's mission: "
-	       "each landing is requested as the aircraft comes near, the "
-	       "mission is held until that landing is cleared, and the "
-	       "ground station shows the answers. This never arms or disarms "
-	       "the aircraft. If the key is a device, it must stay valid for "
-	       "an hour after the landing's window.",
+	       "empty again. Ctrl-C aborts a take-off that was requested. If "
+	       "the port revokes the take-off's clearance, or a colleague "
+	       "orders a go-around, `fly` waits until you run "
+	       "`request-clearance`. If the aircraft cannot land, `fly` prints "
+	       "the reason and lists other places to land; it diverts the "
+	       "aircraft only with --divert. With --mavlink, `fly` takes the "
+	       "flights from the autopilot's mission: it requests each landing "
+	       "as the aircraft approaches, holds the mission until that "
+	       "landing is cleared, and shows the results on the ground "
+	       "station. `fly` never arms or disarms the aircraft. If you sign "
+	       "with a device's key, that key must stay valid for an hour "
+	       "after the landing's window.",
 	.examples =
 		"  perch-wallet fly --from haneda --to kansai\n"
 		"  perch-wallet fly --to kansai --divert 30s\n"

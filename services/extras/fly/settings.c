@@ -92,8 +92,8 @@ static void read_mission_settings(
 		options_flag(options, "change-pads"))
 		wallet_refuse(wallet,
 			"--allow-gaps --free-nights --change-pads",
-			"a mission has its own stops; leave these options out "
-			"with --mavlink");
+			"with --mavlink, the mission determines the stops; "
+			"leave these options out");
 
 	read_fields(wallet, &settings->sites);
 	settings->has_autopilot = true;

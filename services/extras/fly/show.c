@@ -107,9 +107,9 @@ static void print_lockout(
 {
 	const char *text = wallet_localize(wallet,
 		"This key can no longer sign: its device was removed or has "
-		"ended, or the key was replaced. "
-		"Reservations stay. For an aircraft in the air, another device "
-		"of the company must run `request-clearance` or `emergency`.");
+		"expired, or the key was replaced. The reservations remain "
+		"valid. For an aircraft in the air, another device of the "
+		"company must run `request-clearance` or `emergency`.");
 	char hex[2 * sizeof(landing->id) + 1] = "";
 
 	if (landing->port[0] != '\0')
@@ -136,15 +136,15 @@ static void print_stop(const struct fly *fly, const struct pilot_action *action)
 {
 	const struct wallet *wallet = fly->wallet;
 	const struct perch_id *id = &action->reservation.id;
-	const char *text = wallet_localize(
-		wallet, action->end == LEG_LANDING
-				? N_("This landing was broken off or moved, so "
-				     "`fly` does not ask again. When the "
-				     "aircraft is ready to land on the pad "
-				     "above, run:")
-				: N_("The port has revoked the clearance, so "
-				     "`fly` does not ask again. Call the port. "
-				     "When it has released the pad, run:"));
+	const char *text = wallet_localize(wallet,
+		action->end == LEG_LANDING
+			? N_("This landing was broken off or moved, so `fly` "
+			     "does not request the clearance again. When the "
+			     "aircraft is ready to land on the pad shown "
+			     "above, run:")
+			: N_("The port has revoked the clearance, so `fly` "
+			     "does not request it again. Call the port. When "
+			     "the port has released the pad, run:"));
 	char hex[2 * sizeof(*id) + 1];
 
 	perch_hex(hex, id, sizeof(*id));
@@ -217,9 +217,9 @@ void fly_print_device_ends(const struct fly *fly)
 {
 	wallet_print_error(fly->wallet, EXIT_REFUSED, PILOT_DEVICE_ENDS,
 		wallet_localize(fly->wallet,
-			"no take-off: this device ends less than an hour after "
-			"the landing's window; a manager extends it with "
-			"`perch-wallet add-device --until`"));
+			"no take-off: this device expires less than an hour "
+			"after the landing's window; ask a manager to extend "
+			"its validity with `perch-wallet add-device --until`"));
 }
 
 static void print_refusal(const struct fly *fly)

@@ -28,25 +28,28 @@ static const struct setting own[] = {
 		"ledger's state",
 		NULL, true},
 	{"receiver", "COMMAND",
-		"run this for each message, without a shell. Its input is the "
-		"sentence and the link, or with --json one object. The word "
-		"{title} becomes the message's title. Exit code 0 means "
-		"delivered"},
+		"run this command for each message, without a shell. Its "
+		"standard input is the message's text and link, or with --json "
+		"one JSON object. The word {title} in the command is replaced "
+		"by the message's title. Exit code 0 means that the message "
+		"was delivered"},
 	{"webhook", "URL",
-		"POST each message as JSON to this address, with curl. A "
-		"status of 2xx means delivered"},
+		"POST each message as JSON to this address, with curl. A 2xx "
+		"status means that the message was delivered"},
 	{"desk", "URL",
-		"address of the booking desk, for the links, like "
-		"https://perch.example.com/desk/"},
+		"address of the booking desk, which is used for the links in "
+		"messages, like https://perch.example.com/desk/"},
 	{"waits", "DURATION",
-		"report an aircraft that has waited so long for a clearance "
+		"report an aircraft that has waited this long for a clearance "
 		"(default: 2m)",
 		"2m"},
 	{"lost-after", "DURATION",
-		"report the ledger as lost after so long without a current "
-		"state (default: 60s)",
+		"report the ledger as unreachable when this program has had no "
+		"confirmed current state for this long (default: 60s)",
 		"60s"},
-	{"skip", "ID", "drop this message, which the receiver refuses"},
+	{"skip", "ID",
+		"drop the message with this id, for example because the "
+		"receiver refuses it"},
 	{0},
 };
 
@@ -90,8 +93,8 @@ static void read_settings(
 	const char *port = wallet_text(wallet, "port");
 
 	if ((company == NULL) == (port == NULL))
-		wallet_refuse(
-			wallet, "--company --port", "give one of the two");
+		wallet_refuse(wallet, "--company --port",
+			"give only one of these two options");
 	notifier->options = (struct message_options){
 		.reader = port != NULL ? port : company,
 		.is_port = port != NULL,
@@ -101,7 +104,7 @@ static void read_settings(
 	if (strlen(notifier->options.reader) > PERCH_NAME_MAX)
 		wallet_refuse_value(wallet, port != NULL ? "port" : "company",
 			N_("the ledger has no such operator or port; give its "
-			   "unique name"));
+			   "unique name, not its display name"));
 
 	notifier->courier = (struct courier){
 		.program = wallet_text(wallet, "receiver"),
@@ -115,8 +118,8 @@ static void read_settings(
 	};
 	if (notifier->courier.program != NULL &&
 		notifier->courier.webhook != NULL)
-		wallet_refuse(
-			wallet, "--receiver --webhook", "give one of the two");
+		wallet_refuse(wallet, "--receiver --webhook",
+			"give only one of these two options");
 
 	notifier->news.waits_ms = wallet_duration(wallet, "waits");
 	notifier->lost_after_ms = wallet_duration(wallet, "lost-after");
@@ -188,8 +191,8 @@ static int run_command(struct wallet *wallet)
 	notifier.genesis = names_genesis(wallet);
 	if (notifier.genesis == NULL)
 		wallet_refuse_option(wallet, "genesis",
-			N_("cannot read it a second time; give a file, not a "
-			   "pipe"));
+			N_("cannot read the genesis a second time; give a "
+			   "file, not a pipe"));
 	correct_reader(&notifier, wallet);
 	open_outbox(&notifier, wallet);
 	systemd_ready();
@@ -201,20 +204,20 @@ static int run_command(struct wallet *wallet)
 		wallet_refuse_value(wallet,
 			notifier.options.is_port ? "port" : "company",
 			N_("the ledger has no such operator or port; give its "
-			   "unique name"));
+			   "unique name, not its display name"));
 	return EXIT_GRANTED;
 }
 
 const struct command notify_command = {
 	.name = "notify",
-	.doc = "Send a message when a flight is lost or diverted, an aircraft "
-	       "waits or has an emergency, a port closes or opens, a pad is "
-	       "stopped, a controller is down, or the ledger is lost. Each "
-	       "message is delivered at least once, also after a restart. A "
-	       "message that the receiver refuses is retried, and later "
-	       "messages overtake it after 10 seconds. Without --receiver and "
-	       "--webhook, print the messages. "
-	       "An observer's key is enough.",
+	.doc = "Send a message when a flight loses its slot or is diverted, an "
+	       "aircraft waits for a clearance or has an emergency, a port "
+	       "closes or opens, a pad is stopped, a controller is down, or "
+	       "the ledger is unreachable. Each message is delivered at least "
+	       "once, even across a restart. A message that the receiver "
+	       "refuses is retried; after 10 seconds, later messages are "
+	       "delivered ahead of it. Without --receiver and --webhook, the "
+	       "messages are printed. An observer's key is sufficient.",
 	.examples =
 		"  perch-wallet notify --company alice --data news "
 		"--config alice.conf\n"

@@ -130,7 +130,7 @@ static void finish(struct courier *courier, struct outbox *outbox,
 			message->id, message->title, failure);
 	else
 		log_warn("notify",
-			"cannot deliver %s: %s. Retrying; messages that wait: "
+			"cannot deliver %s: %s. Retrying; queued messages: "
 			"%llu",
 			message->id, failure,
 			(unsigned long long)(backlog.written -

@@ -343,8 +343,9 @@ static void own_sentence(
 
 	if (kind == NEWS_LEDGER_LOST)
 		FORMAT(*out, wording,
-			N_("The messages for %s are interrupted, because their "
-			   "sender cannot follow the ledger."),
+			N_("The messages for %s are interrupted, because the "
+			   "notification service cannot get the ledger's "
+			   "current state."),
 			reader);
 	else if (kind == NEWS_LEDGER_BACK)
 		FORMAT(*out, wording,
@@ -352,13 +353,14 @@ static void own_sentence(
 			reader);
 	else if (kind == NEWS_STARTED)
 		FORMAT(*out, wording,
-			N_("The messages for %s come here from now on."),
+			N_("The messages for %s will be sent here from now "
+			   "on."),
 			reader);
 	else if (kind == NEWS_GAP)
 		FORMAT(*out, wording,
-			N_("Messages for %s may be missing, because their "
-			   "sender has missed blocks; check all flights at the "
-			   "desk."),
+			N_("Messages for %s may be missing, because the "
+			   "notification service has missed blocks; check all "
+			   "flights at the desk."),
 			reader);
 	else
 		FORMAT(*out, wording,

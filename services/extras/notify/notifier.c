@@ -215,8 +215,8 @@ static void on_stall(struct notifier *notifier, const struct perch_event *event)
 			   (event->err == PERCH_ERR_AHEAD &&
 				   perch_is_rolled_back(notifier->client));
 
-	log_warn("notify", "no blocks come: %s: %s", event->failure->code,
-		event->failure->text);
+	log_warn("notify", "no blocks are arriving: %s: %s",
+		event->failure->code, event->failure->text);
 	if (is_restored)
 		start_download(notifier, NEWS_RESTORED);
 	else if (event->err == PERCH_ERR_NOT_FOUND)
@@ -233,8 +233,8 @@ static void load(struct notifier *notifier)
 	}
 	if (err != ERR_NOT_FOUND) {
 		log_warn("notify",
-			"cannot load the stored state: %s. Going on with that "
-			"of the nodes",
+			"cannot load the stored state: %s. Downloading the "
+			"state from the nodes instead",
 			err_text(err));
 		open_replay(notifier, notifier->replay);
 	}

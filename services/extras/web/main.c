@@ -49,9 +49,10 @@ static struct setting settings[] = {
 		"(default: 127.0.0.1:8080, which only this machine can reach)",
 		"127.0.0.1:8080"},
 	{"host", "NAME...",
-		"name under which browsers and other programs reach this "
-		"server, like perch.example.com; addresses and localhost need "
-		"none, except a proxy's address in a closed network"},
+		"host name under which browsers and other programs reach this "
+		"server, like perch.example.com. IP addresses and localhost do "
+		"not need this option, except for the address of a proxy if "
+		"the network admits only enrolled keys"},
 	{"proxy", "ADDRESS...",
 		"address of your reverse proxy, like 127.0.0.1; its header "
 		"X-Forwarded-For is trusted, so that each of its clients has "
@@ -63,16 +64,20 @@ static struct setting settings[] = {
 		"let anybody read the ledger's data, although the genesis "
 		"admits only enrolled keys"},
 	{"evaluator", "KEY@ADDRESS",
-		"evaluator, like KEY@tcp://127.0.0.1:7100, or several with "
-		"commas (default: those that the nodes name)"},
-	{"chain", "NAME", "chain of the genesis (default: its first one)"},
+		"public key and address of the evaluator, like "
+		"KEY@tcp://127.0.0.1:7100, or several, separated by commas "
+		"(default: the evaluators that the nodes announce)"},
+	{"chain", "NAME",
+		"chain to use, if the genesis defines several (default: the "
+		"first chain)"},
 	{"tiles", "URL",
 		"tile server for the map, like "
-		"https://tile.example.com/{z}/{x}/{y}.png (default: a built-in "
-		"coast, and browsers ask no other server)"},
+		"https://tile.example.com/{z}/{x}/{y}.png (default: built-in "
+		"coastlines, for which browsers contact no other server)"},
 	{"tiles-credit", "TEXT",
-		"credit that the tile server requires; an https address at its "
-		"end becomes its link"},
+		"attribution text that the tile server requires; if the text "
+		"ends with an https address, the attribution links to that "
+		"address"},
 	{"leaflet", "DIR",
 		"folder of Leaflet, which the map needs (default: "
 		"/usr/share/javascript/leaflet)",
@@ -81,7 +86,8 @@ static struct setting settings[] = {
 		"program that cuts links and stops nodes of a demo cluster"},
 	{"token", "TEXT",
 		"secret that a viewer needs to use --control; the page reads "
-		"it from its address, like http://127.0.0.1:8080/#TEXT"},
+		"the secret from the fragment of its URL, like "
+		"http://127.0.0.1:8080/#TEXT"},
 	{"log-level", "LEVEL",
 		"lowest level that is logged: debug, info (default), warn or "
 		"error",
@@ -167,8 +173,8 @@ static void log_impossible(const struct model *model)
 		named |= UINT64_C(1) << i;
 		log_warn("report",
 			"%s reports block %llu, which cannot exist, so its "
-			"report is ignored; install the release of the other "
-			"nodes there, or replace the node",
+			"report is ignored; install the same release on that "
+			"node as on the other nodes, or replace the node",
 			node->name, (unsigned long long)node->invented);
 	}
 }
@@ -296,15 +302,16 @@ int main(int argc, char **argv)
 	web.hosts = options_text(&options, "host");
 	if (web.hosts != NULL && strpbrk(web.hosts, ":/") != NULL)
 		options_refuse(&options, "host",
-			"use only the name, without http:// and the port; an "
-			"address needs no such setting");
+			"use only the host name, without http:// and the port; "
+			"an IP address does not need this setting");
 	read_evaluator();
 	if (!proxies_parse(&web.proxies, options_text(&options, "proxy")))
 		options_refuse(&options, "proxy",
 			"use up to 16 addresses like 127.0.0.1 or ::1, without "
 			"a port");
 	if (web.token != NULL && web.control.program == NULL)
-		options_refuse(&options, "token", "it needs --control, too");
+		options_refuse(
+			&options, "token", "this option also needs --control");
 
 	const char *exposure =
 		web.token == NULL || options_was_given(&options, "token")

@@ -108,9 +108,9 @@ bool web_check_signed_host(struct http_request *request, const char *host)
 		return true;
 
 	web_refuse(request, HTTP_FORBIDDEN, "host",
-		"the key has signed in for %.100s; if this is a name or an "
-		"IPv4 address of this server, start perch-web with --host "
-		"%.100s",
+		"the sign-in was signed for the host %.100s; if this is a name "
+		"or an IPv4 address of this server, start perch-web with "
+		"--host %.100s",
 		name, name);
 	return false;
 }
@@ -128,7 +128,7 @@ static void check_proxy(const struct http_request *request)
 	web->has_named_proxy = true;
 	log_warn("proxy",
 		"%s forwards requests, and all its clients share one rate "
-		"limit; if it is your proxy, name it with --proxy",
+		"limit; if it is your proxy, specify it with --proxy",
 		ip_print(text, request->peer));
 }
 

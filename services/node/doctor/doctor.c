@@ -34,7 +34,7 @@ static bool check_files(struct diagnosis *diagnosis)
 		return false;
 	}
 
-	doctor_good("%s is the network %s", config->genesis,
+	doctor_good("%s defines the network %s", config->genesis,
 		diagnosis->genesis.name);
 
 	if (keyfile_load(config->key, getenv("PERCH_PASSPHRASE"),
@@ -72,9 +72,10 @@ static bool check_owner(struct diagnosis *diagnosis, const char *directory)
 		snprintf(owner, sizeof(owner), "%s",
 			user_name(entry->fts_statp->st_uid));
 		doctor_fault(diagnosis,
-			"%s belongs to %s, and this command runs as %s. Run it "
-			"as the node's user; if that is %s, give that user the "
-			"directory: chown -R",
+			"%s belongs to %s, but this command runs as %s. Run "
+			"the command as the node's user; if the node's user is "
+			"%s, make that user the owner of the directory with "
+			"chown -R",
 			entry->fts_path, owner, user_name(geteuid()),
 			user_name(geteuid()));
 		all = false;
@@ -115,8 +116,8 @@ static void check_directory(struct diagnosis *diagnosis, const char *directory)
 	if (stat(path, &status) != 0 && errno != EACCES) {
 		doctor_fault(diagnosis,
 			"%s has no ledger. If the whole network is new, run "
-			"perch-node init. Else start the node: it recovers "
-			"from the others",
+			"perch-node init. Otherwise start the node, which then "
+			"recovers from the other nodes",
 			directory);
 		return;
 	}
@@ -153,9 +154,10 @@ static bool check_endpoint(
 		return true;
 
 	doctor_fault(diagnosis,
-		"%s is in use, but this node does not answer. Look for the "
-		"program: ss -ltnp. If it is this node, read its log; else "
-		"stop it, or use another address",
+		"%s is in use, but this node does not answer. Find the program "
+		"that listens there with ss -ltnp. If that program is this "
+		"node, read its log; otherwise stop the program, or use "
+		"another address",
 		endpoint);
 	return false;
 }
@@ -205,8 +207,9 @@ static bool check_genesis(struct diagnosis *diagnosis)
 		if (info.err != PERCH_ERR_NETWORK)
 			continue;
 		doctor_fault(diagnosis,
-			"%s has another genesis than %s. Compare them with "
-			"b2sum, and copy the right one without any change",
+			"%s has a genesis that differs from %s. Compare the "
+			"two files with b2sum, and copy the correct file "
+			"without any change",
 			info.node.name, diagnosis->config->genesis);
 		return false;
 	}
@@ -221,7 +224,7 @@ static void check_network(struct diagnosis *diagnosis)
 	diagnosis->runs = self < diagnosis->network->node_count &&
 			  diagnosis->answered[self];
 	if (diagnosis->runs)
-		doctor_good("this node runs");
+		doctor_good("this node is running");
 	else
 		check_endpoints(diagnosis);
 	doctor_check_nodes(diagnosis, self);
@@ -252,7 +255,7 @@ int doctor(const struct doctor_config *config)
 	if (diagnosis.faults == 0)
 		printf("Nothing is wrong%s.\n",
 			diagnosis.runs ? ""
-				       : "; the node does not run: start it");
+				       : "; the node is not running: start it");
 	else if (diagnosis.network != NULL && !diagnosis.runs)
 		printf("This node does not answer. Start it when these faults "
 		       "are fixed.\n");

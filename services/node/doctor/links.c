@@ -50,8 +50,8 @@ static void report_link(struct diagnosis *diagnosis, const struct probe *probe)
 		return;
 	case BUS_LINK_REFUSED:
 		why = "it rejects the key of this node. If the authority has "
-		      "removed this node, stop it; otherwise ask the authority "
-		      "to add it with perch-wallet set-node";
+		      "removed this node, stop this node; otherwise ask the "
+		      "authority to add this node with perch-wallet set-node";
 		break;
 	case BUS_LINK_SHAKING:
 		why = "its machine answers, but slowly, or the program there "
@@ -62,10 +62,10 @@ static void report_link(struct diagnosis *diagnosis, const struct probe *probe)
 	case BUS_LINK_FULL:
 	case BUS_LINK_WRONG_SERVER:
 		attempt = doctor_connect(probe->peer->peer);
-		why = attempt.error != 0
-			      ? attempt.why
-			      : "another program answers there, or a node "
-				"with another key. Correct the address";
+		why = attempt.error != 0 ? attempt.why
+					 : "another program, or a node with a "
+					   "different key, answers at that "
+					   "address. Correct the address";
 		break;
 	}
 
@@ -191,8 +191,8 @@ static void report_large(struct diagnosis *diagnosis, const struct probe *probe)
 
 	if (traffic.arrived < probe->from + traffic.packet_size)
 		doctor_fault(diagnosis,
-			"packets of %u bytes vanish on the way to %s, and "
-			"smaller ones arrive. %s",
+			"packets of %u bytes are lost on the way to %s, but "
+			"smaller packets arrive. %s",
 			traffic.packet_size, probe->peer->name,
 			links_lossy_text);
 	else
@@ -268,9 +268,9 @@ static void report_silent(struct diagnosis *diagnosis,
 	for (size_t i = 0; i < peers->peers_count; i++) {
 		if (is_silent(diagnosis, &peers->peers[i]))
 			doctor_fault(diagnosis,
-				"%s is up, but nothing comes from it to this "
-				"node. Run perch-node doctor on its machine, "
-				"which tests the connection to %s",
+				"%s is up, but this node receives nothing from "
+				"it. Run perch-node doctor on that node's "
+				"machine to test the connection to %s",
 				peers->peers[i].name, endpoint);
 	}
 }
@@ -298,9 +298,9 @@ static void check_silent(
 		own++; /* this node has named itself in its list */
 	if (doctor_connect(own->peer).error == ECONNREFUSED)
 		doctor_fault(diagnosis,
-			"this node does not listen at %s, where the others "
-			"look for it. Correct its setting listen, or its "
-			"address in the ledger (perch-wallet set-node)",
+			"this node does not listen at %s, where the other "
+			"nodes try to connect. Correct its setting listen, or "
+			"its address in the ledger (perch-wallet set-node)",
 			own->peer);
 	else
 		report_silent(diagnosis, peers, own->peer);
@@ -319,7 +319,7 @@ static void check_reports(struct diagnosis *diagnosis)
 		if (size == 0)
 			continue;
 		doctor_fault(diagnosis,
-			"some seconds ago, packets of %llu bytes vanished on "
+			"a few seconds ago, packets of %llu bytes were lost on "
 			"the way from %s to another node. %s",
 			(unsigned long long)size,
 			diagnosis->network->nodes[i].name, links_lossy_text);

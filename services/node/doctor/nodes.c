@@ -123,12 +123,13 @@ static void check_clock(struct diagnosis *diagnosis, size_t self)
 	time_ms median = ahead[count / 2];
 	if (llabs(median) > diagnosis->config->skew_ms)
 		doctor_fault(diagnosis,
-			"the clock of this machine is %lld s %s those of the "
-			"other nodes. Synchronise it: timedatectl",
+			"the clock of this machine is %lld s %s the clocks of "
+			"the other nodes. Synchronise the clock (timedatectl)",
 			llabs(median) / 1000,
 			median > 0 ? "ahead of" : "behind");
 	else
-		doctor_good("the clock agrees with those of the other nodes");
+		doctor_good(
+			"the clock agrees with the clocks of the other nodes");
 }
 
 /* Check that the ledger's time is not far ahead of this machine's clock. */
@@ -188,9 +189,9 @@ static void check_limits(struct diagnosis *diagnosis, size_t self)
 	uint64_t lacking = perch_status_number(chain, "memory_short");
 	if (lacking > 0)
 		doctor_fault(diagnosis,
-			"this node lacks %llu MB of memory for the network's "
-			"limits. Give it more before the ledger fills, and "
-			"restart it",
+			"this node needs %llu MB more memory for the network's "
+			"limits. Add memory before the ledger fills, and "
+			"restart the node",
 			(unsigned long long)(lacking + 999999) / 1000000);
 }
 
@@ -202,17 +203,17 @@ static void check_chain(
 
 	if (next > perch_status_number(own, "protocol_supported"))
 		doctor_fault(diagnosis,
-			"from block %llu on the ledger has a protocol version "
-			"that this release does not support. Install a newer "
-			"release before that block",
+			"starting at block %llu, the ledger uses a protocol "
+			"version that this release does not support. Install a "
+			"newer release before that block",
 			(unsigned long long)perch_status_number(
 				own, "protocol_from"));
 
 	if (perch_status_number(own, "contradiction") != 0)
 		doctor_fault(diagnosis,
-			"this node has stopped taking part: two final blocks "
-			"contradict each other at height %llu. Its log says "
-			"how to find out who is right",
+			"this node has stopped taking part in consensus: two "
+			"final blocks contradict each other at height %llu. "
+			"The node's log has the recovery procedure",
 			(unsigned long long)perch_status_number(
 				own, "contradiction"));
 }
@@ -300,25 +301,28 @@ static void check_recovery(struct diagnosis *diagnosis, size_t self)
 		votes.others < diagnosis->network->signers_needed)
 		doctor_fault(diagnosis,
 			votes.has_blocks
-				? "%zu of %zu votes are lost with the disks of "
-				  "their nodes, or the nodes got a copy of a "
-				  "disk. Nothing becomes final. Stop all "
-				  "nodes, give each a copy of the directory "
-				  "with the highest block, and run perch-node "
-				  "restore for each before you start it"
+				? "%zu of %zu votes are lost, because their "
+				  "nodes lost their disks or were started from "
+				  "a copy of a disk. No block can become "
+				  "final. Stop all nodes, give each node a "
+				  "copy of the data directory with the highest "
+				  "block, and run perch-node restore for each "
+				  "node before you start it"
 				: "%zu of %zu votes are missing, because their "
 				  "nodes were started without perch-node init. "
 				  "No node has a block. If the network is new, "
 				  "stop all nodes, delete their data "
-				  "directories, run perch-node init for each, "
-				  "and start them; else restore a backup",
+				  "directories, run perch-node init for each "
+				  "node, and start them; otherwise restore a "
+				  "backup",
 			votes.recovering, votes.recovering + votes.others);
 	else if (diagnosis->runs && doctor_recovers(&diagnosis->answers[self]))
 		doctor_fault(diagnosis,
 			"this node is recovering its lost data. It votes again "
 			"when the other nodes have recorded its return in a "
 			"final block%s",
-			votes.down > 0 ? ". Start those that are down" : "");
+			votes.down > 0 ? ". Start the nodes that are down"
+				       : "");
 }
 
 /* Report that the voters are too far apart for their setting `election`. */
@@ -354,11 +358,10 @@ void doctor_check_leader(struct diagnosis *diagnosis)
 			  (role == FOLLOWER || role == CANDIDATE);
 	}
 	if (diagnosis->faults == 0 && elects && !leads)
-		doctor_fault(diagnosis,
-			"no node leads now, so nothing becomes final. If that "
-			"stays so, run perch-node doctor on the other "
-			"machines, "
-			"too");
+		doctor_fault(
+			diagnosis, "there is no leader, so no block can become "
+				   "final. If this persists, run perch-node "
+				   "doctor on the other machines, too");
 }
 
 /* ---- all checks ---- */

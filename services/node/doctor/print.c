@@ -66,8 +66,8 @@ static const char *error_text(int error)
 {
 	switch (error) {
 	case ECONNREFUSED:
-		return "its machine is up, but nobody listens there. Start the "
-		       "node, or correct its address";
+		return "its machine is up, but no program listens at that "
+		       "address. Start the node, or correct its address";
 	case ETIMEDOUT:
 		return "the connection timed out. Its machine is off, the "
 		       "address is wrong, or a firewall drops the packets";
@@ -105,8 +105,8 @@ struct doctor_attempt doctor_connect(const char *text)
 		resolver_add(&found, endpoint.ip);
 	if (found.count == 0)
 		return (struct doctor_attempt){EADDRNOTAVAIL,
-			"this machine finds no address for the name of that "
-			"host. Correct the name, or the name server"};
+			"this machine cannot resolve the host name. Correct "
+			"the name, or check the DNS server"};
 
 	/* A server at * is also at 127.0.0.1, with or without IPv6. */
 	if (ip_is_any(found.addresses[0]))

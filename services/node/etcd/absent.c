@@ -13,9 +13,9 @@ enum err etcd_start(struct etcd_client **out, const struct etcd_config *config,
 {
 	(void)out, (void)config, (void)network, (void)self, (void)bus;
 	snprintf(why, 300,
-		"the genesis or the setting etcd asks for etcd, but this "
-		"program was built without it. Install libcurl and cJSON with "
-		"their headers, and build with -DPERCH_ETCD=ON");
+		"the genesis or the setting etcd requires etcd, but this "
+		"program was built without etcd support. Install libcurl and "
+		"cJSON with their headers, and build with -DPERCH_ETCD=ON");
 	return ERR_CONFIG;
 }
 

@@ -67,12 +67,13 @@ static const struct etcd_fault {
 	const char *name, *fix;
 } faults[] = {
 	{"space exceeded", "etcd_full",
-		"etcd is full and takes no new blocks. Compact and defragment "
-		"it, switch its auto-compaction on, and then run etcdctl alarm "
-		"disarm"},
+		"etcd is full and accepts no new blocks. Compact and "
+		"defragment etcd, enable its auto-compaction, and then run "
+		"etcdctl alarm disarm"},
 	{"permission denied", "etcd_rights",
-		"the etcd user may not write below perch/. Run etcdctl role "
-		"grant-permission ROLE --prefix=true readwrite perch/"},
+		"the etcd user may not write keys with the prefix perch/. Run "
+		"etcdctl role grant-permission ROLE --prefix=true readwrite "
+		"perch/"},
 	{"authentication failed", "etcd_password",
 		"etcd does not accept this user and password. Correct "
 		"etcd-user "
@@ -94,11 +95,11 @@ static const struct etcd_fault {
 		"etcd-cert and etcd-key"},
 	{"", "etcd_unreachable",
 		"no block can be ordered until a majority of etcd's members "
-		"answers. Start them, or correct the setting etcd"},
+		"answers. Start the etcd members, or correct the setting etcd"},
 };
 static const struct etcd_fault not_understood = {NULL, "etcd_answer",
-	"this node cannot parse a response of etcd, and retries. Correct the "
-	"setting etcd if another program answers there"};
+	"this node cannot parse a response from etcd, and will retry. If "
+	"another program answers at that address, correct the setting etcd"};
 
 static void report_as(struct etcd_client *etcd, const struct etcd_fault *fault,
 	const char *text)
@@ -384,15 +385,17 @@ static void check_room(struct etcd_client *etcd)
 
 	if (quota > 0 && size * 100 >= quota * QUOTA_PERCENT)
 		log_warn("etcd",
-			"%.0f %% of etcd's quota is used, and it takes no new "
-			"blocks when it is full. Switch its auto-compaction "
-			"on, defragment it, or raise --quota-backend-bytes",
+			"%.0f %% of etcd's quota is used, and etcd accepts no "
+			"new blocks when it is full. Enable its "
+			"auto-compaction, defragment it, or raise "
+			"--quota-backend-bytes",
 			size * 100 / quota);
 	else if (revision - compacted > REVISIONS_MAX)
 		log_warn("etcd",
 			"etcd stores %.0f old revisions, which can fill its "
-			"quota. Start it with --auto-compaction-retention=5m, "
-			"or with a shorter period if that is already set",
+			"quota. Start etcd with "
+			"--auto-compaction-retention=5m, or with a shorter "
+			"period if that option is already set",
 			revision - compacted);
 }
 

@@ -255,8 +255,8 @@ long http_request(struct http *http, const char *path, const char *body,
 		if (status != 0 && status < 500) {
 			if (tries > 0)
 				log_warn("etcd",
-					"a member failed (%.300s), so this "
-					"node uses %s",
+					"an etcd member failed (%.300s), so "
+					"this node uses %s",
 					why, http->endpoints[http->current]);
 			break;
 		}

@@ -347,7 +347,8 @@ struct etcd_result *etcd_read_view(const cJSON *answer, const char *prefix,
 	char name[EPOCH_KEY_MAX];
 
 	if (cJSON_GetArraySize(cJSON_GetObjectItem(answer, "responses")) != 3) {
-		snprintf(why, ETCD_WHY_MAX, "it does not have three responses");
+		snprintf(
+			why, ETCD_WHY_MAX, "it does not contain three results");
 		return NULL;
 	}
 

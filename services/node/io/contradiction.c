@@ -31,13 +31,15 @@ static void report(struct io *io, uint64_t height)
 	io->contradiction = height;
 	log_error("node",
 		"stops taking part: two blocks contradict each other at height "
-		"%llu. This node signed one, and a quorum signed the other "
-		"one. %s has both. Stop all nodes and find out whose disk or "
-		"key did that. Then decide which nodes are right, and delete "
-		"this file there. If they are a quorum, move the data "
-		"directory of each other node away: it recovers when all are "
-		"started. If not, replace it by a copy of a right one, and run "
-		"perch-node restore for the copy",
+		"%llu. This node signed one block, and a quorum signed the "
+		"other. The file %s contains both. Stop all nodes, and find "
+		"out which node's disk or key caused the conflict. Then decide "
+		"which nodes have the correct chain, and delete this file on "
+		"those nodes. If the correct nodes form a quorum, move the "
+		"data directory of every other node away; those nodes recover "
+		"when all nodes are started. Otherwise, replace the data "
+		"directory of every other node with a copy from a correct "
+		"node, and run perch-node restore for each copy",
 		(unsigned long long)height, path);
 }
 
@@ -71,7 +73,7 @@ void io_on_contradiction(struct io *io, const struct replica_effect *effect)
 		log_error("node",
 			"cannot write the evidence to %s. Save this log, check "
 			"that disk, and do not restart this node until you "
-			"know which block is right",
+			"know which block is correct",
 			path);
 	if (file != NULL)
 		fclose(file);

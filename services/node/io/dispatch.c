@@ -124,8 +124,8 @@ static void keep_evidence(struct io *io, const struct replica_effect *effect)
 	io_index(io, job);
 	io_slash(io, effect);
 	log_error("finality",
-		"%s signed two blocks at height %llu; the evidence is kept. "
-		"If perch-observer --status names that node, too, ask the "
+		"%s signed two blocks at height %llu; the evidence is stored. "
+		"If perch-observer --status also reports that node, ask the "
 		"authority to remove it: perch-wallet set-node --role none",
 		peer == NULL ? "a node" : peer->name,
 		(unsigned long long)effect->height);
@@ -162,9 +162,10 @@ static void log_fault(struct io *io, const struct replica_effect *effect)
 	else if (effect->fault == ENGINE_FAULT_RESTORED)
 		log_error("store",
 			"%s is a backup up to block %llu, but the other nodes "
-			"have later blocks. A single node needs no backup: "
-			"stop it, move that directory aside, and start it "
-			"again. Then it recovers",
+			"have later blocks. A single failed node needs no "
+			"backup: stop this node, move that directory aside, "
+			"and start the node again. It then recovers from the "
+			"other nodes",
 			io->config.directory,
 			(unsigned long long)effect->height);
 	else if (io->config.engine->mines ||
@@ -175,8 +176,9 @@ static void log_fault(struct io *io, const struct replica_effect *effect)
 			(unsigned long long)effect->height, hash);
 	else if (effect->fault == ENGINE_FAULT_CENSORSHIP)
 		log_error("leader",
-			"%s leaves out the transaction %.16s. All members have "
-			"it now; if it stays out, they elect another leader",
+			"%s leaves out the transaction %.16s from its blocks. "
+			"All members now have the transaction, and will elect "
+			"another leader if it is still not included",
 			name, hash);
 	else
 		log_error("leader",
@@ -250,10 +252,11 @@ static void log_rollback(struct io *io, const struct replica_effect *effect)
 {
 	const struct peer *peer = links_find(io->links, &effect->to);
 	log_error("store",
-		"%s was rolled back: %s has a signature of this node for block "
-		"%llu, which is not there. This node restarts and recovers "
-		"from the other nodes. If its key is in use on another "
-		"machine, too, stop that one",
+		"%s was rolled back: %s has this node's signature for block "
+		"%llu, but that block is not in the directory. This node "
+		"restarts and recovers from the other nodes. If another "
+		"machine also uses this node's key, stop the node on that "
+		"machine",
 		io->config.directory,
 		peer == NULL ? "another node" : peer->name,
 		(unsigned long long)effect->height);

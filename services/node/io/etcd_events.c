@@ -30,12 +30,13 @@ void io_etcd_contradicted(
 
 	log_error("etcd",
 		"etcd_rolled_back: after block %llu, etcd does not have the "
-		"blocks of this node. It was restored from a backup, is "
-		"another one, or a member has written an invalid block. No "
-		"final block is lost. First check the setting etcd. If no node "
-		"makes blocks any more, take the highest block that a node "
-		"names in such a line, and run: etcdctl del --prefix %sblock "
-		"&& etcdctl put %s%s '%llu %s'",
+		"blocks of this node. Either etcd was restored from a backup, "
+		"or this is a different etcd cluster, or a member has written "
+		"an invalid block. No final block is lost. First check the "
+		"setting etcd. If no node produces blocks any more, find the "
+		"node that logs this message with the highest block, and run "
+		"the command from its message: etcdctl del --prefix %sblock && "
+		"etcdctl put %s%s '%llu %s'",
 		(unsigned long long)effect->height, prefix, prefix, head,
 		(unsigned long long)effect->height, hash);
 }

@@ -17,7 +17,8 @@ static void log_loss(struct index_feeds lost, const char *cause)
 	if (lost.first < lost.next)
 		log_warn("store",
 			"the feeds of blocks %llu to %llu are discarded, "
-			"because %s. Clients that resume there read all blocks",
+			"because %s. Clients that resume in that range must "
+			"read all blocks",
 			(unsigned long long)lost.first,
 			(unsigned long long)lost.next - 1, cause);
 }
@@ -42,7 +43,8 @@ void io_feeds_confirm(struct io *io)
 {
 	if (index_feeds(io->index).first == io->stored_feeds.first)
 		return;
-	log_loss(index_feeds(io->index), "the log lacks blocks of the index");
+	log_loss(index_feeds(io->index),
+		"the index refers to blocks that are not in the log");
 	index_put_feeds(io->index, io->stored_feeds, NULL, 0);
 	indexer_commit(&io->indexer);
 }

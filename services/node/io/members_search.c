@@ -69,9 +69,9 @@ static void warn_if_late(struct io *io, time_ms missing_ms, uint64_t after,
 
 	io->proved.warned = true;
 	log_warn("members",
-		"no node has the proof of how the members changed after block "
-		"%llu, so %s. Copy %s.members from a machine with a client, "
-		"and start this node again",
+		"no node has the proof of the membership changes after block "
+		"%llu, so %s. Copy %s.members from a machine that runs a "
+		"client, and restart this node",
 		(unsigned long long)after, consequence,
 		io->config.genesis_file);
 }
@@ -105,7 +105,7 @@ static void prove_next_change(struct io *io, time_ms now)
 		proved->warned = false;
 	}
 	warn_if_late(io, now - proved->unproved_at, after,
-		"later blocks may not become final here");
+		"later blocks may not become final on this node");
 
 	if (proved->prove_at == 0)
 		proved->prove_at = now + SEARCH_STEP_MS;
@@ -154,7 +154,7 @@ void io_members_work(struct io *io, time_ms now)
 		return;
 
 	warn_if_late(io, now - proved->missing_at, proved->rebuilt.height,
-		"new clients cannot follow");
+		"new clients cannot follow the chain");
 
 	/* The peer has not answered. Continue the search in this node's own
 	 * index. If that has no further member change, restart the search at
@@ -247,7 +247,8 @@ static void take_change(
 
 	proved->current = proved->rebuilt;
 	proved->missing_at = 0;
-	log_info("members", "every change of the members is proved here");
+	log_info("members",
+		"this node has the proof of every membership change");
 }
 
 static void answer_change(

@@ -193,8 +193,8 @@ static enum err restore_snapshot(
 	if (err != ERR_OK)
 		snprintf(why, 300, "%s/%s %s", disk->where, name,
 			err == ERR_DAMAGED
-				? "is damaged, and is deleted; an older state "
-				  "and the log replace it"
+				? "is damaged, and was deleted; the state is "
+				  "rebuilt from an older snapshot and the log"
 				: "cannot be opened; check its owner and mode");
 	if (err == ERR_DAMAGED)
 		snapshot_file_remove(disk, height);
@@ -287,9 +287,9 @@ static void explain_owner(const struct io *io, char why[300])
 	char names[2][33];
 
 	snprintf(why, 300,
-		"%.80s has the votes of the node %s, but this key is that of "
-		"%s. Give each node its own directory, or an empty one if that "
-		"is lost",
+		"%.80s has the votes of the node %s, but this key belongs to "
+		"%s. Give each node its own directory, or an empty directory "
+		"if its own is lost",
 		io->config.directory, name_of(io, &owner, names[0]),
 		name_of(io, &io->config.self->key, names[1]));
 }
@@ -300,13 +300,15 @@ static void explain_block(const struct io *io,
 	if (verdict->err == ERR_NETWORK)
 		snprintf(why, 300,
 			"the log in %s belongs to another network or chain; "
-			"use the genesis that wrote it, or another directory",
+			"use the genesis with which the log was written, or "
+			"another directory",
 			io->config.directory);
 	else
 		snprintf(why, 300,
 			"block %llu of the log in %s does not replay (%s); "
-			"start the release that wrote it, or move the "
-			"directory away: then this node recovers",
+			"start the release that wrote the log, or move the "
+			"directory away so that this node recovers from its "
+			"peers",
 			(unsigned long long)verdict->height,
 			io->config.directory, err_name(verdict->err));
 }
@@ -653,7 +655,7 @@ static void load_certificates(struct io *io)
 	size_t size;
 	if (index_find_proof(
 		    io->index, INDEX_JUSTIFIED, 0, bytes, &size, sizeof(bytes)))
-		load(io, REPLICA_EVENT_JUSTIFIED, "the kept prevotes",
+		load(io, REPLICA_EVENT_JUSTIFIED, "the stored prevotes",
 			view_of(bytes, size));
 	if (!find_newest(io, bytes, &size))
 		return;
@@ -676,8 +678,8 @@ static bool predates_reset(struct io *io)
 	log_error("store",
 		"%s is from before the authority reset the nodes in block "
 		"%llu. Stop this node and move that directory aside: it may "
-		"hold lost blocks. Until then the node "
-		"votes for nobody",
+		"contain blocks that the network has lost. Until then, this "
+		"node does not vote",
 		io->config.directory, (unsigned long long)reset->height);
 	return true;
 }

@@ -152,22 +152,23 @@ static void log_clock(enum clock_fault fault, time_ms ahead)
 {
 	switch (fault) {
 	case CLOCK_RIGHT:
-		log_info("clock", "this node may lead again");
+		log_info("clock", "this node may become the leader again");
 		return;
 	case CLOCK_DIFFERS:
 		log_error("clock",
-			"this clock is %lld s %s those of the other nodes. "
-			"This node does not lead until that is fixed: set the "
-			"clock, and check that it is synchronised "
-			"(timedatectl)",
+			"this clock is %lld s %s the clocks of the other "
+			"nodes. This node does not lead until its clock is "
+			"correct: set the clock, and check that it is "
+			"synchronised (timedatectl)",
 			llabs(ahead) / 1000, ahead > 0 ? "ahead of" : "behind");
 		return;
 	case CLOCK_UNCONFIRMED:
 		log_warn("clock",
 			"this clock may be far ahead: it has jumped, or the "
 			"last block is over an hour old. This node does not "
-			"lead until the clock is synchronised, or for %d s. "
-			"Check that a time service runs (timedatectl)",
+			"lead until the clock is synchronised or %d s have "
+			"passed. Check that a time service is running "
+			"(timedatectl)",
 			CLOCK_WAIT_MS / 1000);
 		return;
 	}
@@ -226,12 +227,14 @@ static void watch_recovery(struct io *io, time_ms now)
 	if (now < io->stuck_at)
 		return;
 	io->stuck_at = INT64_MAX;
-	log_error("recover", "most nodes have to recover, so none can. %s",
+	log_error("recover",
+		"most nodes have to recover, so too few nodes are left to "
+		"recover from. %s",
 		block_log_is_copy(io->log)
-			? "If all nodes start from copies, stop them, and run "
-			  "perch-node restore for each. Use perch-node moved "
-			  "instead only if no node has run since the copies "
-			  "were made"
+			? "If all nodes were started from copies of data "
+			  "directories, stop them, and run perch-node restore "
+			  "for each node. Use perch-node moved instead only if "
+			  "no node has run since the copies were made"
 			: "If the network is new, stop all nodes, delete the "
 			  "data directory of each, and run perch-node init for "
 			  "each. If their disks were lost, restore a backup: "
@@ -297,15 +300,14 @@ static void watch_removal(struct io *io, time_ms now)
 
 	io->warn_at = INT64_MAX;
 	if (is_kept)
-		log_warn("members",
-			"this node was removed, but another node treats it as "
-			"a member. Unless the authority has added it again, "
-			"stop it");
+		log_warn("members", "this node was removed, but another node "
+				    "treats it as a member. Stop this node, "
+				    "unless the authority has added it again");
 	else
 		log_warn("members",
-			"this node reaches other nodes, but none "
-			"sends to it. If the authority has removed "
-			"it, stop it; otherwise check that they can "
+			"this node reaches other nodes, but receives nothing "
+			"from them. If the authority has removed this node, "
+			"stop it; otherwise check that the other nodes can "
 			"connect to its peer port (setting listen)");
 }
 
@@ -440,6 +442,6 @@ void io_peers_receive(struct io *io, struct peer *peer, enum message_type type,
 	}
 
 	if (err != ERR_OK)
-		log_warn("peer", "refused a message of %s: %s", peer->name,
+		log_warn("peer", "refused a message from %s: %s", peer->name,
 			err_text(err));
 }

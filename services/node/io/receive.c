@@ -52,7 +52,7 @@ static void receive_relay(struct io *io, struct peer *peer, struct view body)
 	}
 
 	if (err != ERR_OK)
-		log_warn("peer", "refused a message of %s: %s", peer->name,
+		log_warn("peer", "refused a message from %s: %s", peer->name,
 			err_text(err));
 }
 
@@ -109,7 +109,7 @@ static void receive_signature(struct io *io, struct peer *peer,
 	};
 	enum err err = io_step(io, &event);
 	if (err != ERR_OK)
-		log_warn("finality", "refused a vote of %s: %s", peer->name,
+		log_warn("finality", "refused a vote from %s: %s", peer->name,
 			err_text(err));
 }
 
@@ -229,7 +229,7 @@ void io_receive(struct io *io, const struct bus_message *message)
 	if (err == ERR_OK && !key_equal(&envelope.sender, &message->sender))
 		err = ERR_KEY;
 	if (err != ERR_OK) {
-		log_warn("peer", "refused a frame of %s: %s", peer->name,
+		log_warn("peer", "refused a frame from %s: %s", peer->name,
 			err_text(err));
 		return;
 	}

@@ -114,14 +114,11 @@ static void report_restore(struct io *io, time_ms now)
 			return;
 		log_warn("restore",
 			"this node accepts no clearance, because the restore "
-			"may "
-			"have lost stops, and the ledger's protocol version "
-			"cannot "
-			"record it. The authority must run perch-wallet "
-			"upgrade "
+			"may have lost stops of pads, and the ledger's "
+			"protocol version cannot record a restore. The "
+			"authority must run perch-wallet upgrade "
 			"--protocol-version %u. If only this node was "
-			"restored, "
-			"stop it, and run perch-node rejoin",
+			"restored, stop it, and run perch-node rejoin",
 			protocol_supported());
 		io->reports.restore_warn_at = now + FLIGHTS_WARN_MS;
 		return;
@@ -150,9 +147,9 @@ static void warn(struct io *io, time_ms now)
 		return;
 	io->reports.protocol_warn_at = now + WARN_MS;
 	log_warn("upgrade",
-		"with block %llu the ledger has protocol version %u, but this "
-		"release supports only up to %u. This node stops at that "
-		"block. Install a newer release before then",
+		"starting at block %llu, the ledger uses protocol version %u, "
+		"but this release supports only versions up to %u. This node "
+		"will stop at that block. Install a newer release before then",
 		(unsigned long long)protocol.height, protocol.next,
 		protocol_supported());
 }
@@ -240,7 +237,7 @@ static void report_engines(struct io *io, time_ms now)
 static void log_dropped(const struct io *io, struct engine_plan plan)
 {
 	const struct state *state = io_ledger(io);
-	char why[100] = "the nodes were not ready for it in time";
+	char why[100] = "the nodes were not ready for the change in time";
 
 	for (size_t i = 0; i < state_node_count(state); i++) {
 		struct record_node node;
@@ -261,9 +258,9 @@ static void log_dropped(const struct io *io, struct engine_plan plan)
 	}
 
 	log_warn("engine",
-		"after block %llu, %s should have made the blocks, but %s. The "
-		"present engine goes on. Fix that, and run perch-wallet "
-		"set-engine again",
+		"after block %llu, the engine should have changed to %s, but "
+		"%s. The current engine stays in use. Fix the cause, and run "
+		"perch-wallet set-engine again",
 		(unsigned long long)plan.height, engine_name(plan.engine), why);
 }
 
@@ -293,10 +290,10 @@ static void warn_of_etcd(struct io *io, time_ms now)
 		io->etcd != NULL || now < io->reports.etcd_warn_at)
 		return;
 	io->reports.etcd_warn_at = now + ETCD_WARN_MS;
-	log_error("etcd",
-		"etcd_not_set: the engine etcd makes the blocks, and this node "
-		"cannot follow without access to it. Restart the node with the "
-		"setting etcd, in a build that has PERCH_ETCD");
+	log_error("etcd", "etcd_not_set: the ledger uses the engine etcd, and "
+			  "this node cannot follow the chain without access to "
+			  "etcd. Restart the node with the setting etcd, using "
+			  "a program that was built with PERCH_ETCD");
 }
 
 void io_protocol_work(struct io *io, time_ms now)
@@ -370,7 +367,7 @@ void io_distance_work(struct io *io, time_ms now)
 	log_warn("role",
 		"the latency to the other voters exceeds what the election "
 		"timeout allows, so elections fail or repeat. Set election = "
-		"%lld on all nodes, in place of %lld",
+		"%lld on all nodes, instead of %lld",
 		(long long)needed, (long long)io->config.election_ms);
 }
 
@@ -411,10 +408,10 @@ void io_replay_cache_work(struct io *io, time_ms now)
 	reports->replay_cache_warn_at = now + REPLAY_CACHE_WARN_MS;
 	name_party(state, &use.most, name);
 	log_warn("replay_cache",
-		"%llu %% of the replay cache is used, and "
-		"%u of %u entries are those of %s. It gets the answer `busy` "
-		"until some expire. Ask it to send less, or suspend it: "
-		"perch-wallet set-party",
+		"%llu %% of the replay cache is used, and %u of %u entries "
+		"belong to %s. That party's transactions are refused with "
+		"`busy` until some entries expire. Ask the party to send fewer "
+		"transactions, or suspend it: perch-wallet set-party",
 		(unsigned long long)reports->replay_cache_percent,
 		use.most_count, use.count, name);
 }
@@ -437,8 +434,9 @@ static void check_machine(struct io *io)
 		log_warn("memory",
 			"this machine is too small for the network's limits: "
 			"%llu reservations and %llu ports need about %llu MB, "
-			"and this node may use %llu MB. Give it more memory "
-			"before the ledger fills, or the system will kill it",
+			"and this node may use %llu MB. Add memory before the "
+			"ledger fills, or the operating system will kill the "
+			"node",
 			(unsigned long long)limits.reservations,
 			(unsigned long long)limits.ports,
 			(unsigned long long)needed / 1000000,

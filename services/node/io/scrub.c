@@ -33,8 +33,8 @@ static void report(struct io *io, uint64_t height)
 	log_error("store",
 		"block %llu in %s/log is damaged or missing. This node keeps "
 		"running, but cannot serve that block. Check the disk. Then "
-		"stop the node, and copy the block's file from its backup, or "
-		"start it with an empty directory",
+		"stop the node, and either copy the block's file from the "
+		"node's backup, or start the node with an empty data directory",
 		(unsigned long long)height, io->config.directory);
 	io->scrub.has_reported = true;
 }

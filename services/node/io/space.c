@@ -87,9 +87,10 @@ static uint64_t find_default(struct io *io)
 		block_log_base(log))
 		return limit;
 	log_warn("disk",
-		"the blocks in %s take %.1f GB, and a node keeps 24 months or "
-		"%.1f GB by default. None is deleted until you decide: set "
-		"keep-gb = 0 to keep all of them, or how many GB to keep",
+		"the blocks in %s take %.1f GB, and by default a node keeps "
+		"only 24 months or %.1f GB of blocks. No block is deleted "
+		"until you set keep-gb: set keep-gb = 0 to keep all blocks, or "
+		"set it to the number of GB to keep",
 		io->config.directory, (double)block_log_bytes(log) / GB,
 		(double)limit / GB);
 	return 0;
@@ -106,12 +107,12 @@ static void warn_near(struct io *io)
 	io->space.has_warned = true;
 	log_warn("disk",
 		"the blocks in %s take %.1f GB. At %.1f GB, this node deletes "
-		"the oldest ones%s. To preserve them, copy them first with "
+		"the oldest blocks%s. To preserve them, copy them first with "
 		"perch-node backup, or set keep-gb = 0",
 		io->config.directory, (double)used / GB, (double)limit / GB,
-		io->space.keeps_records
-			? ", but keeps 24 months while its disk has room"
-			: "");
+		io->space.keeps_records ? ", but keeps the last 24 months "
+					  "while its disk has room"
+					: "");
 }
 
 void io_space_start(struct io *io)
@@ -167,10 +168,10 @@ static uint64_t spare_records(struct io *io, uint64_t height)
 	if (old >= height || old >= forced || io->snapshots.may_have_older)
 		return old;
 	log_warn("disk",
-		"the disk of %s is too small for the blocks of 24 months, "
-		"which prove the flight log, so this node deletes blocks "
-		"before they are that old. Free disk space, or preserve them "
-		"with perch-node backup",
+		"the disk of %s is too small for 24 months of blocks, so this "
+		"node deletes blocks before they are that old. These blocks "
+		"are the proof of the flight log. Free disk space, or preserve "
+		"the blocks with perch-node backup",
 		io->config.directory);
 	return forced < height ? forced : height;
 }
@@ -314,9 +315,9 @@ bool space_limits(struct space *space, const struct share *share,
 		space->warn_at = now + WARN_MS;
 		log_warn("disk",
 			"the wallet %s sends more than %d bytes a second, and "
-			"is rate limited, because the disk has little room for "
-			"the blocks of 24 months. Free disk space, or ask the "
-			"authority to suspend that wallet (perch-wallet "
+			"is rate limited, because the disk has little room "
+			"left for 24 months of blocks. Free disk space, or ask "
+			"the authority to suspend that wallet (perch-wallet "
 			"set-party)",
 			hex_encode(text, view_of(wallet, KEY_SIZE)),
 			SPACE_WALLET_BYTES);

@@ -48,8 +48,9 @@ static void count_forged(struct io *io, const struct key *member)
 	if (peer != NULL && ++peer->forged == PEER_FORGED_MAX)
 		log_warn("peer",
 			"%s has sent %d transactions with invalid signatures. "
-			"This node ignores its transactions from now on. Ask "
-			"its operator: an honest node never does this",
+			"This node ignores transactions from that node from "
+			"now on. Contact that node's operator: an honest node "
+			"never sends such transactions",
 			peer->name, PEER_FORGED_MAX);
 }
 

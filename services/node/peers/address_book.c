@@ -10,7 +10,7 @@ static const struct {
 } sources[ADDRESS_SOURCES] = {
 	{"command", "the command line"},
 	{"saved", "the saved peers"},
-	{"dns", "a name of the network"},
+	{"dns", "a DNS name"},
 	{"genesis", "the genesis list"},
 	{"peers", "another member"},
 };

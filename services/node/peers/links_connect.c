@@ -51,16 +51,16 @@ static const char *unreached_text(const struct peer *peer, bool tried)
 {
 	if (peer->refuses)
 		return "it rejects the key of this node. If the authority has "
-		       "removed this node, stop it; otherwise ask the "
-		       "authority to add it with perch-wallet set-node";
+		       "removed this node, stop this node; otherwise ask the "
+		       "authority to add this node with perch-wallet set-node";
 	if (peer->hangs)
 		return "its machine answers, but the handshake times out; the "
 		       "node is stopped or overloaded, or the network delay "
 		       "exceeds 500 ms";
 	if (tried)
 		return "no node with its key answers at any known address; "
-		       "check that it runs and that its peer port is open, or "
-		       "give another address with --peer";
+		       "check that the node is running and that its peer port "
+		       "is open, or give another address with --peer";
 	return "its address is unknown; give it with --peer";
 }
 
@@ -192,9 +192,9 @@ static void check_link(struct links *links, struct peer *peer, time_ms now)
 /* ---- links that lose large packets ---- */
 
 const char links_lossy_text[] =
-	"A tunnel or VPN with a smaller MTU drops them. Set the MTU of both "
-	"machines to what it can carry, or let their kernels find out: sysctl "
-	"-w net.ipv4.tcp_mtu_probing=2";
+	"A tunnel or VPN with a smaller MTU drops these packets. Set the MTU "
+	"of both machines to that of the tunnel, or enable MTU probing on "
+	"both: sysctl -w net.ipv4.tcp_mtu_probing=2";
 
 void links_watch_packets(struct links *links, time_ms now)
 {
@@ -208,8 +208,8 @@ void links_watch_packets(struct links *links, time_ms now)
 
 		if (now >= peer->lossy_until)
 			log_warn("link",
-				"packets of %u bytes vanish on the way to %s, "
-				"and smaller ones arrive. %s",
+				"packets of %u bytes are lost on the way to "
+				"%s, but smaller packets arrive. %s",
 				traffic.packet_size, peer->name,
 				links_lossy_text);
 		peer->lost_size = traffic.packet_size;
@@ -274,7 +274,9 @@ static void choose_nearest(struct links *links, time_ms now)
 
 	links->measure_until = 0;
 	if (!links->has_nearest || !key_equal(&links->nearest, &best->key))
-		log_info("discover", "the nearest member is %s, %llu us",
+		log_info("discover",
+			"the nearest member is %s, with a round-trip time of "
+			"%llu us",
 			best->name, (unsigned long long)best->rtt_us);
 	links->has_nearest = true;
 	links->nearest = best->key;

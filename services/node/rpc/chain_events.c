@@ -129,17 +129,18 @@ static void on_halt(struct node *node, const struct replica_effect *effect)
 {
 	if (effect->err == ERR_VERSION)
 		log_error("node",
-			"stops before block %llu: from there on the ledger "
-			"has a protocol version that this release does not "
-			"support. Install a newer one, and start it. Nothing "
-			"is lost",
+			"stops before block %llu: starting at that block, the "
+			"ledger uses a protocol version that this release does "
+			"not support. Install a newer release, and start the "
+			"node again. No data is lost",
 			(unsigned long long)effect->height);
 	else
 		log_error("node",
-			"stops: the others have signed block %llu, and it does "
-			"not execute here (%s). Start this node again. If it "
-			"stops again, compare its release with the others' and "
-			"have its memory tested",
+			"stops: the other nodes have signed block %llu, but "
+			"this node cannot execute it (%s). Start this node "
+			"again. If it stops again, compare its release with "
+			"that of the other nodes, and test the machine's "
+			"memory",
 			(unsigned long long)effect->height,
 			err_name(effect->err));
 

@@ -52,8 +52,9 @@ void leases_open(struct leases *leases, const char *directory)
 		.fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600)};
 	if (leases->fd < 0) {
 		log_warn("leases",
-			"cannot open %s (%s), so a restart loses which ports "
-			"send heartbeats; make it writable",
+			"cannot open %s (%s), so after a restart this node has "
+			"no record of which ports send heartbeats; make the "
+			"file writable",
 			path, strerror(errno));
 		return;
 	}

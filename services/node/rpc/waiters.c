@@ -284,7 +284,8 @@ static void refuse_tx(struct node_chain *chain, const struct origin *origin,
 			"rate limit: this party has too many recent "
 			"transactions in the ledger's replay cache. Try again "
 			"when some have expired, in 5 minutes at most. Send "
-			"fewer, or let each be valid for a shorter time");
+			"fewer transactions, or give them a shorter validity "
+			"period");
 	else if (explain_tx(text, tx->bytes, err))
 		server_refuse_because(&chain->node->server, origin, err, text);
 	else

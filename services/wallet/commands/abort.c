@@ -27,13 +27,13 @@ const struct command command_abort = {
 	.group = GROUP_FLY,
 	.summary = "stop a take-off, before or after its clearance",
 	.doc = "Stop a take-off: close its request, and withdraw its "
-	       "clearance. The slot stays. ID is the id of either half of the "
-	       "flight. After a clearance, the aircraft may still start until "
-	       "the port has measured it on its pad. The last line says "
-	       "whether the aircraft may start (with --json: may_start); the "
-	       "exit code says only whether the abort was granted. Repeat the "
-	       "command to ask again. The command always waits for a final "
-	       "block.",
+	       "clearance. The slot stays reserved. ID is the id of the "
+	       "flight's take-off or landing. After a clearance, the aircraft "
+	       "may still start until the port has measured it on its pad. The "
+	       "last line of the output shows whether the aircraft may start "
+	       "(with --json: may_start); the exit code shows only whether the "
+	       "abort was granted. Repeat the command to check again. The "
+	       "command always waits for a final block.",
 	.words = "ID",
 	.examples = "  perch-wallet abort 5f0c...",
 	.granted = N_("aborted; the slot stays"),

@@ -93,13 +93,14 @@ static int submit(struct wallet *wallet, struct perch_tx *tx,
 {
 	struct result result = wallet_send(wallet, tx);
 	if (strcmp(result.reason, "malformed") == 0)
-		result.text = wallet_localize(wallet,
-			"this party has no such role; an operator has manage, "
-			"book and fly, and a port manage and control");
+		result.text = wallet_localize(
+			wallet, "this party has no such role; an operator's "
+				"device can have manage, book or fly, and a "
+				"port's device manage, control or wired");
 	if (strcmp(result.reason, "exists") == 0)
-		result.text = wallet_localize(wallet,
-			"this key has joined already; to change a device of "
-			"yours, give its key or label");
+		result.text = wallet_localize(
+			wallet, "this key is already enrolled; to change one "
+				"of your devices, give its key or label");
 	if (result.exit_code == EXIT_GRANTED && !wallet->json)
 		device_print(wallet, "", device);
 	return wallet_finish(wallet, tx, &result);
@@ -144,7 +145,7 @@ static int run_command(struct wallet *wallet)
 			    is_request ? sizeof(request.consent) : 0}) !=
 		PERCH_OK)
 		wallet_refuse(wallet, "--until",
-			"this is after the year 2099; use never");
+			"this time is after the year 2099; use never");
 	return submit(wallet, &tx, &device);
 }
 
@@ -152,19 +153,19 @@ const struct command command_add_device = {
 	.name = "add-device",
 	.group = GROUP_KEYS,
 	.summary = "add a device to your company, or change a device",
-	.doc = "Let a device sign for your company. REQUEST is its join "
-	       "request, as text or link, from `request-device` or the desk. "
-	       "Its first 16 digits are the fingerprint: compare them with "
-	       "those that the device shows. "
-	       "To change a device, give its key or label instead. The values "
-	       "that you do not name then stay as the evaluator reports them; "
-	       "with its key, --role, --until and --label, no evaluator is "
-	       "asked. The company's own key or a device with the role manage "
-	       "must sign this.",
+	.doc = "Let a device sign for your company. REQUEST is the device's "
+	       "join request, as text or as a link, from `request-device` or "
+	       "the booking desk. The first 16 digits of the request are its "
+	       "fingerprint: compare them with the digits that the device "
+	       "shows. To change a device, give its key or label instead of a "
+	       "request. Values that you omit then keep the values that the "
+	       "evaluator reports; if you give the device's key, --role, "
+	       "--until and --label, no evaluator is needed. The company's own "
+	       "key or a device with the role manage must sign this.",
 	.words = "REQUEST",
 	.examples = "  perch-wallet add-device 77a0...Dock%203 --role fly\n"
 		    "  perch-wallet add-device \"Dock 3\" --until +720h",
 	.settings = own,
-	.granted = N_("the device signs for the company"),
+	.granted = N_("the device can now sign for the company"),
 	.run = run_command,
 };

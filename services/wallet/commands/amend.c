@@ -75,13 +75,14 @@ const struct command command_amend = {
 	.name = "amend",
 	.group = GROUP_RESERVE,
 	.summary = "move a reservation to another time or pad",
-	.doc = "Move a reservation to another time or pad, at the present "
-	       "prices. With --for alone, the reservation keeps its own "
-	       "pad's prices, and can end earlier also after it has begun. "
-	       "A later end can raise the alternate's price. Time that you "
-	       "give back within the port's notice period is still charged. "
-	       "The pad stays booked between two legs, and a landing takes the "
-	       "next take-off to its new pad. If the ledger refuses, the "
+	.doc = "Move a reservation to another time or pad, at the current "
+	       "prices. With --for alone, the reservation keeps the prices at "
+	       "which its pad was booked, and can be shortened even after it "
+	       "has begun. A later end can raise the price at the alternate. "
+	       "Time that you give up within the port's notice period is still "
+	       "charged. The pad stays booked for the turnaround between two "
+	       "legs, and if a landing moves to another pad, the next take-off "
+	       "moves with it. If the ledger refuses the change, the "
 	       "reservation stays as it was. ID is the id of the reservation.",
 	.words = "ID",
 	.examples = "  perch-wallet amend 5f0c... --from +20m",

@@ -42,15 +42,16 @@ const struct command command_approve = {
 	.group = GROUP_AUTHORITY,
 	.summary = "approve a change that another authority key has proposed",
 	.doc = "Sign the operations that another key of the authority has "
-	       "proposed (see set-approvals). Read them in `perch-wallet "
-	       "proposals`, which shows their HASH. They take effect when "
-	       "enough keys have signed; until then, the command is refused "
-	       "with the code approvals, and your approval is recorded. You "
-	       "sign exactly the proposed times, even if the proposer typed a "
-	       "relative time like +3h. `withdraw` takes your approval back.",
+	       "proposed (see set-approvals). `perch-wallet proposals` lists "
+	       "the operations and the HASH of each proposal. The operations "
+	       "take effect when enough keys have signed; until then, the "
+	       "command is refused with the code approvals, and your approval "
+	       "is recorded. You sign exactly the proposed times, even if the "
+	       "proposer typed a relative time like +3h. To take your approval "
+	       "back, use `withdraw`.",
 	.words = "HASH",
 	.examples = "  perch-wallet approve 7d1e... --config authority.conf",
-	.granted = N_("enough keys have agreed; the change is made"),
+	.granted = N_("enough keys have approved; the change is made"),
 	.write_tx = write_tx,
 	.submit = closure_submit,
 };

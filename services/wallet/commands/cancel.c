@@ -138,12 +138,13 @@ const struct command command_cancel = {
 	       "reservation, or of the transaction that made it. A pad that "
 	       "was held for the turnaround before the take-off is released. "
 	       "Once the take-off is cleared, the aircraft may be in the air. "
-	       "Its landing then cannot be cancelled until a port reports the "
-	       "aircraft on the ground there, or until an hour after the "
-	       "landing's window. With --select or --later-days, ID is a "
-	       "reservation's, and the wallet first shows the flights and the "
-	       "cost; the limits and the options for pads and nights apply "
-	       "only then. See also `abort` and `end-flight`.",
+	       "Its landing then cannot be cancelled until a port reports that "
+	       "the aircraft is on the ground at that port, or until an hour "
+	       "after the landing's window. With --select or --later-days, ID "
+	       "must be the id of a reservation, and the wallet first shows "
+	       "the flights and the cost. The price limits and the options for "
+	       "pads and overnight turnarounds apply only with one of these "
+	       "two options. See also `abort` and `end-flight`.",
 	.words = "ID",
 	.examples = "  perch-wallet cancel 5f0c...\n"
 		    "  perch-wallet cancel 5f0c... --later-days",

@@ -150,14 +150,13 @@ static int run_command(struct wallet *wallet)
 const struct command command_cancel_all = {
 	.name = "cancel-all",
 	.group = GROUP_AUTHORITY,
-	.summary = "free the slots of an operator that has left",
+	.summary = "cancel the reservations of an operator that has left",
 	.doc = "Cancel an operator's held and confirmed reservations, in "
 	       "transactions of 64 flights. An aircraft that is in the air or "
-	       "on a pad "
-	       "keeps its reservation, and so does one that may come from a "
-	       "field within 30 minutes. Suspend the operator first, so that "
-	       "each key of the authority signs the same list. This needs an "
-	       "evaluator.",
+	       "on a pad keeps its reservation, and so does an aircraft that "
+	       "may arrive within 30 minutes from outside any port. Suspend "
+	       "the operator first, so that each key of the authority signs "
+	       "the same list of reservations. This needs an evaluator.",
 	.examples = "  perch-wallet cancel-all --party b1c4... --config "
 		    "authority.conf",
 	.settings = own,

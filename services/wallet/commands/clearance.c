@@ -23,8 +23,8 @@ static const struct setting own[] = {
 		"without FILE in the terminal",
 		.optional = true},
 	{"reservation", NULL,
-		"accept a reservation without a clearance, too; it permits no "
-		"movement"},
+		"also accept a reservation that has no clearance; the result "
+		"permits no take-off or landing"},
 	{0},
 };
 
@@ -130,7 +130,7 @@ static int find_block(struct wallet *wallet, const struct perch_id *id,
 	if (!wallet_has_evaluator(wallet))
 		wallet_refuse(wallet, "--evaluator",
 			"no transaction of this wallet has this id; to look "
-			"for a reservation, give the evaluator");
+			"for a reservation, give --evaluator");
 	block->reservation = *id;
 	code = find_by_history(wallet, block);
 	if (code == EXIT_GRANTED && !block->found && missing.since != 1)
@@ -142,7 +142,7 @@ static int find_block(struct wallet *wallet, const struct perch_id *id,
 static int print_no_block(struct wallet *wallet, struct perch_event *event)
 {
 	static const struct perch_failure deleted = {OLD_BLOCKS,
-		"the nodes that answer have pruned the clearance's block; try "
+		"the responding nodes have pruned the clearance's block; try "
 		"again when a node that keeps more blocks is up"};
 
 	if (event->err == PERCH_ERR_NOT_FOUND) {
@@ -323,9 +323,9 @@ const struct command command_clearance = {
 	.summary = "save a clearance as a file or a QR code",
 	.doc = "Save a clearance as a file of at most 2,953 bytes, or as a QR "
 	       "code. `perch-wallet verify` checks the file, or the text that "
-	       "a phone reads from the code, without a network. ID is the id "
-	       "of the reservation, or of this wallet's transaction that the "
-	       "file shall prove.",
+	       "a phone reads from the code, offline. ID is the id of the "
+	       "reservation, or of a transaction of this wallet for which you "
+	       "want a proof.",
 	.words = "ID",
 	.examples = "  perch-wallet clearance 5f0c... --out landing.clearance\n"
 		    "  perch-wallet clearance 5f0c... --qr landing.png",

@@ -40,12 +40,11 @@ static const struct setting own[] = {
 		"end of the closure: +3h or 2026-01-31T10:30:00Z (default: "
 		"until open-pad)"},
 	{"reason", "TEXT",
-		"reason for the closure, up to 64 bytes; needed without "
+		"reason for the closure, up to 64 bytes; required without "
 		"--from"},
 	{"number", "N",
-		"make no new closure, and handle the reservations that this "
-		"one "
-		"has left"},
+		"create no new closure; move or end the reservations that "
+		"still overlap the closure with this number"},
 	{0},
 };
 
@@ -106,9 +105,9 @@ static bool preview(struct wallet *wallet, const struct perch_tx *tx)
 				       : (struct result){0};
 	if (!closure_is_granted(&result)) {
 		fputs(wallet_localize(wallet,
-			      "Without --until, the closure also "
-			      "revokes the reservations of all later "
-			      "days. They could not be counted.\n"),
+			      "Without --until, the closure also revokes the "
+			      "reservations of all later days. The wallet "
+			      "could not count these reservations.\n"),
 			stderr);
 		return true;
 	}
@@ -118,10 +117,10 @@ static bool preview(struct wallet *wallet, const struct perch_tx *tx)
 	if (ended + moved == 0)
 		return false;
 	fprintf(stderr,
-		wallet_localize(wallet,
-			"Without --until, the closure also hits all "
-			"later days. Reservations revoked for good: at "
-			"least %u. Moved: at least %u.\n"),
+		wallet_localize(
+			wallet, "Without --until, the closure also covers all "
+				"later days. Reservations permanently revoked: "
+				"at least %u. Moved: at least %u.\n"),
 		ended, moved);
 	return true;
 }
@@ -139,9 +138,9 @@ static enum user_answer ask(struct wallet *wallet, const struct perch_tx *tx)
 	if (preview(wallet, tx)) {
 		tcflush(STDIN_FILENO, TCIFLUSH);
 		fprintf(stderr,
-			wallet_localize(wallet,
-				"Close without an end? No answer "
-				"within %d s means yes. [Y/n] "),
+			wallet_localize(
+				wallet, "Close indefinitely? No answer within "
+					"%d s means yes. [Y/n] "),
 			ANSWER_S);
 		poll(inputs, 2, ANSWER_S * 1000);
 		if (inputs[0].revents == 0 ||
@@ -254,12 +253,13 @@ const struct command command_close_pad = {
 	.doc = "Close a pad, at once or later. Reservations during the closure "
 	       "move to their alternates, or end. The landing of an aircraft "
 	       "in the air stays where it is, without a clearance: call its "
-	       "pilot. Each closure has a number, and changes no other one. "
-	       "The port or the authority must sign this. Each of them can "
-	       "have 4 closures of a pad, of which 3 may be planned. "
-	       "Without --until, on a terminal, the pad is "
-	       "closed for an hour at once, and the command asks before it "
-	       "revokes later reservations. No answer within 30 s means yes.",
+	       "pilot. Each closure has a number, and is independent of other "
+	       "closures. The port or the authority must sign this. The port "
+	       "and the authority can each have 4 closures of a pad, of which "
+	       "3 may be planned. If you run the command on a terminal without "
+	       "--until, it closes the pad for an hour at once, and then asks "
+	       "whether to close it indefinitely, which revokes later "
+	       "reservations. No answer within 30 s means yes.",
 	.examples = "  perch-wallet close-pad --port haneda --pad A --reason "
 		    "ice \\\n"
 		    "      --config authority.conf\n"

@@ -34,12 +34,12 @@ static int run_command(struct wallet *wallet)
 const struct command command_delay = {
 	.name = "delay",
 	.group = GROUP_RESERVE,
-	.summary = "move a flight, an aircraft's day or the fleet",
-	.doc = "Move the selected flights by the same time, with their "
-	       "turnarounds. ID is the id of a flight's take-off or landing. "
-	       "The wallet first shows how much more that costs. If the "
+	.summary = "delay a flight, an aircraft's day or the whole fleet",
+	.doc = "Move the selected flights and their turnarounds by the same "
+	       "amount of time. ID is the id of a flight's take-off or "
+	       "landing. The wallet first shows the additional cost. If the "
 	       "command is interrupted, run it again: it then moves only the "
-	       "flights that are left.",
+	       "remaining flights.",
 	.words = "ID",
 	.examples = "  perch-wallet delay 5f0c... --by 30m --select day",
 	.settings = own,

@@ -36,14 +36,14 @@ const struct command command_describe_party = {
 	.name = "describe-party",
 	.group = GROUP_RESERVE,
 	.summary = "set an operator's display name and telephone",
-	.doc = "Set the name by which people know an operator, and its "
-	       "telephone number. A value that is not given stays, and an "
-	       "empty one is removed. The whole network can read both. The "
-	       "operator or the authority must sign this.",
+	.doc = "Set an operator's display name and telephone number. An "
+	       "omitted value stays unchanged, and an empty value removes the "
+	       "entry. The whole network can read both. The operator or the "
+	       "authority must sign this.",
 	.examples = "  perch-wallet describe-party --display-name 'Alice Air "
 		    "Cargo' \\\n"
 		    "      --telephone 03-0000-0000",
 	.settings = own,
-	.granted = N_("the party is set"),
+	.granted = N_("the party is updated"),
 	.write_tx = write_tx,
 };

@@ -33,10 +33,10 @@ const struct command command_describe_port = {
 	.name = "describe-port",
 	.group = GROUP_CONTROL,
 	.summary = "set a port's display name and telephone",
-	.doc = "Set the name by which people know a port, and the number that "
-	       "pilots call. A value that is not given stays, and an empty one "
-	       "is removed. The whole network can read both. The port's "
-	       "controller or the authority must sign this.",
+	.doc = "Set a port's display name, and the telephone number that "
+	       "pilots call. An omitted value stays unchanged, and an empty "
+	       "value removes the entry. The whole network can read both. The "
+	       "port's controller or the authority must sign this.",
 	.examples = "  perch-wallet describe-port --port naha --display-name "
 		    "'Naha Harbor' \\\n"
 		    "      --telephone 098-000-0000 --config naha.conf",

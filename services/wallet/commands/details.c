@@ -43,7 +43,8 @@ static const struct {
 		EXIT_GRANTED},
 	[DETAILS_MISMATCH] = {"others",
 		N_("the text or the salt does not match the reservation's "
-		   "details; ask a reader for the exact values"),
+		   "details; ask somebody who can decrypt the details for the "
+		   "exact values"),
 		EXIT_REFUSED},
 	[DETAILS_UNREADABLE] = {"sealed",
 		N_("the details are not encrypted for this key; use a key that "
@@ -58,8 +59,8 @@ static const struct {
 		   "--details"),
 		EXIT_REFUSED},
 	[DETAILS_NOT_IN_BLOCK] = {"none",
-		N_("the block that the evaluator names has no details of this "
-		   "reservation; ask another evaluator"),
+		N_("the block that the evaluator reported contains no details "
+		   "of this reservation; ask another evaluator"),
 		EXIT_REFUSED},
 };
 
@@ -210,9 +211,10 @@ const struct command command_details = {
 	.group = GROUP_ASK,
 	.summary = "decrypt or check private details of a reservation",
 	.doc = "Decrypt the private details of a reservation. The key of this "
-	       "wallet must be one of their readers. A reader can pass on the "
-	       "text and the salt. Anybody can then check with --text and "
-	       "--salt that they belong to the reservation.",
+	       "wallet must have been given as --reader when the reservation "
+	       "was made. A reader can pass on the text and the salt. Anybody "
+	       "can then check with --text and --salt that the text belongs to "
+	       "the reservation.",
 	.words = "ID",
 	.examples = "  perch-wallet details 5f0c... --config haneda.conf\n"
 		    "  perch-wallet details 5f0c... --text 'JA01XY, clinic' "

@@ -6,7 +6,9 @@
 #include "service/output.h"
 
 static const struct setting own[] = {
-	{"party", "KEY", "any key of another party (default: this wallet's)"},
+	{"party", "KEY",
+		"list the devices of the party that has this key, as its own "
+		"key or as a device (default: this wallet's party)"},
 	{0},
 };
 
@@ -81,7 +83,8 @@ const struct command command_devices = {
 	.summary = "list the devices of a company",
 	.doc = "List the devices of a company, each with its key, role, expiry "
 	       "time and label. Removed devices and replaced keys are listed, "
-	       "too. This needs the evaluator, and the answer has no proof.",
+	       "too. This needs the evaluator, whose response is not verified "
+	       "with a proof.",
 	.examples = "  perch-wallet devices --config alice.conf\n"
 		    "  perch-wallet devices --party b1c4... --json --config "
 		    "authority.conf",

@@ -10,7 +10,8 @@ static const struct setting own[] = {
 	{"port", "NAME", "port to land at (default: as reserved)"},
 	{"pad", "NAME", "pad to land on; needed with --port"},
 	{"insist", NULL,
-		"land on that pad even if it is closed; people may be on it"},
+		"land on the given pad even if it is closed; people may be on "
+		"it"},
 	{0},
 };
 
@@ -18,7 +19,7 @@ static void warn_of_new_closure(const struct wallet *wallet)
 {
 	fputs(wallet_localize(wallet,
 		      "The pad stays CLOSED, because a closure has just begun. "
-		      "To land there all the same, repeat the command.\n"),
+		      "To land there anyway, repeat the command.\n"),
 		stderr);
 }
 
@@ -27,11 +28,12 @@ static void warn_of_other_pad(const struct wallet *wallet,
 {
 	fprintf(stderr,
 		wallet_localize(wallet,
-			"The emergency is for %s/%s, NOT for %s/%s. The "
-			"aircraft is on its pad, or the other pad is full, or "
-			"the landing has just changed, or it has moved twice "
-			"in 2 minutes: then it can move again within 2 "
-			"minutes.\n"),
+			"The emergency is for %s/%s, NOT for %s/%s. Possible "
+			"causes: the aircraft is already on its pad; the "
+			"requested pad has reached its limit of reservations; "
+			"the landing has just changed; or the landing has "
+			"moved twice in 2 minutes, in which case it can move "
+			"again within 2 minutes.\n"),
 		landing->port, landing->pad, to->port, to->pad);
 }
 
@@ -44,9 +46,8 @@ static void explain_closed_pad(const struct wallet *wallet)
 		fputs(wallet_localize(wallet,
 			      "If this pad is closed, it stays closed: choose "
 			      "another from `perch-wallet places`. To land "
-			      "there "
-			      "all the same, repeat with --port, --pad and "
-			      "--insist.\n"),
+			      "there anyway, repeat the command with --port, "
+			      "--pad and --insist.\n"),
 			stderr);
 }
 
@@ -73,9 +74,10 @@ static int run_command(struct wallet *wallet)
 	if (is_as_declared || differs)
 		explain_closed_pad(wallet);
 
-	wallet->granted = wallet_localize(wallet,
-		"the emergency is on the ledger; an aircraft in the air needs "
-		"no request, but waits for the port's clearance");
+	wallet->granted = wallet_localize(
+		wallet, "the emergency is on the ledger; an aircraft in the "
+			"air needs no separate request to land, but must wait "
+			"for the port's clearance");
 	int code = step_finish(step);
 	return code == EXIT_GRANTED && differs ? EXIT_REFUSED : code;
 }
@@ -85,26 +87,25 @@ const struct command command_emergency = {
 	.group = GROUP_FLY,
 	.summary = "declare an emergency",
 	.doc = "Declare an emergency for an aircraft that is in the air, "
-	       "cleared, or on a pad. ID is its reservation. The emergency is "
-	       "granted at once, without regard to quotas and other "
+	       "cleared, or on a pad. ID is the id of its reservation. The "
+	       "emergency is granted at once, regardless of quotas and other "
 	       "reservations: for 15 minutes, the aircraft has its reserved "
-	       "pad, or the one that --port and --pad name, even if that pad "
-	       "is taken. The emergency is a request to land that goes first: "
-	       "the port clears it when the pad is free, and `status` shows "
-	       "the clearance, or why there is none. If no port has reported "
-	       "the take-off of a flight that is due, name its landing. A "
-	       "closed pad opens only if --port and --pad name it "
-	       "with --insist, and a pad "
-	       "that its staff have stopped never does. The port never "
-	       "moves the landing. If 15 "
-	       "minutes are not enough, declare the emergency "
-	       "again. An emergency also works for "
-	       "about 3 hours after a wrong `end-flight`, and moves from a "
-	       "usable pad at most twice in 2 minutes. If the aircraft gets "
-	       "another pad than you name, or the pad stays closed in spite of "
-	       "--insist, a warning says so, and the exit code is 1 although "
-	       "the emergency stands. `places` lists "
-	       "the pads nearby.",
+	       "pad, or the pad given by --port and --pad, even if that pad is "
+	       "taken. The emergency is a request to land that has priority: "
+	       "the port clears the aircraft when the pad is free, and "
+	       "`status` shows the clearance, or why there is none. If a "
+	       "flight is due but no port has reported its take-off, give the "
+	       "id of its landing. A closed pad opens only if you give it as "
+	       "--port and --pad and add --insist. A pad that the port's staff "
+	       "have stopped never opens. The port never moves the landing. If "
+	       "15 minutes are not enough, declare the emergency again. You "
+	       "can also declare an emergency for about 3 hours after a "
+	       "mistaken `end-flight`. An emergency can move the landing away "
+	       "from a usable pad at most twice in 2 minutes. If the aircraft "
+	       "gets a different pad from the one you requested, or the pad "
+	       "stays closed in spite of --insist, the command prints a "
+	       "warning and exits with 1, although the emergency is in force. "
+	       "`places` lists the pads nearby.",
 	.words = "ID",
 	.examples = "  perch-wallet emergency 5f0c... --port haneda --pad A",
 	.settings = own,

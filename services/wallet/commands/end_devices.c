@@ -8,7 +8,9 @@ static const struct setting own[] = {
 	{"party", "KEY", "public key of the party itself, not of a device",
 		NULL, true},
 	{"since", "TIME",
-		"a time before the theft, like -2h or 2026-01-31T08:30, or all",
+		"remove the devices that were added or changed since this "
+		"time: a time before the key was stolen, like -2h or "
+		"2026-01-31T08:30, or all",
 		NULL, true},
 	{0},
 };
@@ -29,8 +31,9 @@ const struct command command_end_devices = {
 	.summary = "remove the devices that a party has added since a time",
 	.doc = "Remove the devices of a party that were added or changed since "
 	       "a time. Older devices stay. If the party's own key was stolen, "
-	       "use `replace-key --end-devices-since` instead, or the thief "
-	       "can add more. An authority must sign this.",
+	       "use `replace-key --end-devices-since` instead, because the "
+	       "thief could otherwise add more devices. An authority must sign "
+	       "this.",
 	.examples = "  perch-wallet end-devices --party b1c4... --since -2h "
 		    "\\\n"
 		    "      --config authority.conf",

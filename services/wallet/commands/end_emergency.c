@@ -23,14 +23,15 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 const struct command command_end_emergency = {
 	.name = "end-emergency",
 	.group = GROUP_CONTROL,
-	.summary = "end an emergency whose aircraft does not come",
-	.doc = "End an emergency with its request, its clearance and its "
-	       "window. Ask the operator first whether the aircraft is "
-	       "coming. The flight keeps its landing, and its pilot can ask "
-	       "to land, or declare an emergency again. A lock stays until the "
-	       "port has reported its end. This does not stop the pad: "
-	       "`stop-pad` does. ID is the id of the landing. The port's "
-	       "controller or the authority must sign this.",
+	.summary = "end an emergency whose aircraft is not coming",
+	.doc = "End an emergency, together with its request to land, its "
+	       "clearance and its window. Ask the operator first whether the "
+	       "aircraft is coming. The flight keeps its landing, and its "
+	       "pilot can ask to land, or declare an emergency again. A lock "
+	       "on the pad stays until a report of the port releases it. This "
+	       "command does not stop the pad; use `stop-pad` for that. ID is "
+	       "the id of the landing. The port's controller or the authority "
+	       "must sign this.",
 	.words = "ID",
 	.examples = "  perch-wallet end-emergency 5f0c... --config haneda.conf",
 	.granted = N_("the emergency has ended; the flight keeps its landing"),

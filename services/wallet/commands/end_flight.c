@@ -7,8 +7,8 @@
 
 static const struct setting own[] = {
 	{"seen-version", "N",
-		"the landing's version that you have seen; refuse if it has "
-		"another (default: read it now)"},
+		"the landing's version that you have seen; refuse if the "
+		"current version differs (default: read the version now)"},
 	{0},
 };
 
@@ -28,21 +28,22 @@ static int run_command(struct wallet *wallet)
 	if (result != NULL && strcmp(result->reason, "version") == 0)
 		result->text = wallet_localize(wallet,
 			"the landing has changed, perhaps because the aircraft "
-			"still flies. If it is on the ground, repeat the "
-			"command with --seen-version");
+			"is still flying. If the aircraft is on the ground, "
+			"repeat the command with --seen-version");
 	return step_finish(step);
 }
 
 const struct command command_end_flight = {
 	.name = "end-flight",
 	.group = GROUP_FLY,
-	.summary = "end a flight that has landed in a field",
+	.summary = "end a flight that has not landed on its reserved pad",
 	.doc = "End a flight whose aircraft is on the ground, but not on the "
 	       "pad of its landing. The aircraft loses its landing place, so "
-	       "never use this while it flies. It costs the same as `cancel`. "
-	       "ID is the id of the landing. If the take-off is still cleared, "
-	       "`abort` it first. The command is refused if the landing "
-	       "changes after it began, for example by an emergency.",
+	       "never use this while it is in the air. The fee is the same as "
+	       "for `cancel`. ID is the id of the landing. If the take-off is "
+	       "still cleared, `abort` it first. The command is refused if the "
+	       "landing changes after the command has started, for example "
+	       "because an emergency is declared.",
 	.words = "ID",
 	.examples = "  perch-wallet end-flight 5f0c...",
 	.settings = own,

@@ -19,8 +19,9 @@ enum { DEFAULT_FROM_MS = 60000, DEFAULT_FOR_MS = 5 * 60000 };
 
 static const struct setting own[] = {
 	{"to", "PORT/PAD",
-		"take this pad's first free slot, as `places` lists it, in "
-		"place of --port, --pad, --from and --for; needs an evaluator"},
+		"take this pad's first free slot, as `places` lists it; "
+		"replaces --port, --pad, --from and --for, and needs an "
+		"evaluator"},
 	{"port", "NAME", "port to land at (default: the alternate)"},
 	{"pad", "NAME", "pad to land on; needed with --port"},
 	{"from", "TIME",
@@ -35,8 +36,8 @@ static const struct setting own[] = {
 		"pay at most this per hour at a port that you have not booked "
 		"(default: --max-price)"},
 	{"seen-version", "N",
-		"the landing's version that you have seen; refuse if it has "
-		"another (default: read it now)"},
+		"the landing's version that you have seen; refuse if the "
+		"current version differs (default: read the version now)"},
 	{0},
 };
 
@@ -47,8 +48,8 @@ static void check_window(
 {
 	if (end <= start || end - start > EMERGENCY_MS)
 		wallet_refuse(wallet, "--for",
-			"the window of a go-around lasts up to 15m; give a "
-			"shorter one, longer than 0s");
+			"the window of a go-around must be longer than 0s, and "
+			"at most 15m; correct --for");
 	if (end > perch_now() + GO_AROUND_MS_MAX)
 		wallet_refuse(wallet, "--from --for",
 			"the window of a go-around must end within 30m from "
@@ -66,8 +67,8 @@ static void read_window(struct wallet *wallet, struct perch_place *op)
 		(op->port != NULL || op->pad != NULL || start >= 0 ||
 			length_ms >= 0))
 		wallet_refuse(wallet, "--to",
-			"this chooses the slot; leave out --port, --pad, "
-			"--from and --for");
+			"this option chooses the slot automatically; leave out "
+			"--port, --pad, --from and --for");
 
 	op->start = start >= 0 ? start : perch_now() + DEFAULT_FROM_MS;
 	op->end = op->start + (length_ms >= 0 ? length_ms : DEFAULT_FOR_MS);
@@ -149,10 +150,10 @@ static void explain(struct wallet *wallet, const struct perch_place *op,
 	const struct perch_outcome *granted)
 {
 	if (granted->state == PERCH_CONTINGENT)
-		wallet->granted = wallet_localize(wallet,
-			"the landing is broken off, and has no window; request "
-			"a clearance for this pad, or choose one from "
-			"`perch-wallet places`");
+		wallet->granted = wallet_localize(
+			wallet, "the landing is aborted, and has no window; "
+				"request a clearance for this pad, or choose "
+				"another pad from `perch-wallet places`");
 
 	if (op->port != NULL &&
 		(granted->end < op->end || granted->start < op->start ||
@@ -160,12 +161,11 @@ static void explain(struct wallet *wallet, const struct perch_place *op,
 			strcmp(granted->pad, op->pad) != 0))
 		fprintf(stderr,
 			wallet_localize(wallet,
-				"The landing keeps its old slot. The window "
-				"that you named is not "
-				"free, or a rule forbids it: see "
-				"`perch-wallet rules %s`. Or the "
-				"landing has already moved in the "
-				"last 2 minutes.\n"),
+				"The landing keeps its old slot. Either the "
+				"requested window is not free, or a rule "
+				"forbids it (see `perch-wallet rules %s`), or "
+				"the landing has already moved in the last 2 "
+				"minutes.\n"),
 			op->port);
 }
 
@@ -174,13 +174,13 @@ static void explain_refusal(const struct wallet *wallet, struct result *result)
 	if (strcmp(result->reason, "version") == 0)
 		result->text = wallet_localize(wallet,
 			"the landing has moved or changed, or has an "
-			"emergency, "
-			"which a go-around would end. If you still want that, "
-			"repeat the command with --seen-version");
+			"emergency, which a go-around would end. To go around "
+			"anyway, repeat the command with --seen-version");
 	if (strcmp(result->reason, "role") == 0 && result->tx_status != NULL)
 		result->text = wallet_localize(wallet,
-			"only its operator moves an aircraft. The port's staff "
-			"run `stop-pad`, and the authority `close-pad`");
+			"only the aircraft's operator can order a go-around. "
+			"The port's staff can run `stop-pad`, and the "
+			"authority can run `close-pad`");
 }
 
 static int send_go_around(struct wallet *wallet, struct sighting *seen,
@@ -247,24 +247,25 @@ const struct command command_go_around = {
 	.group = GROUP_FLY,
 	.summary = "abort a landing, and get another slot",
 	.doc = "Abort a landing. ID is the id of the landing. The aircraft "
-	       "gets the slot that --to, or --port and --pad name; without "
-	       "them, its alternate. That slot lasts 15 minutes at most, "
-	       "and ends within 30 minutes. If it is not free and permitted "
-	       "by the port's rules, the aircraft keeps its old slot. "
-	       "In each case, the pad's order ends, and the aircraft "
-	       "may land only after a new `request-clearance`. A go-around is "
-	       "never refused for its price: it costs "
-	       "at most what you have signed with the booking, or give as "
-	       "--max-price. If that is less than the price, the ledger counts "
-	       "an emergency. With --to, nothing is sent if that pad has no "
-	       "free slot. A go-around ends an emergency, and is refused if "
-	       "the emergency was declared after this command began. It "
-	       "recalls "
-	       "a landing whose aircraft the port has not identified. An "
-	       "aircraft that has left without a clearance needs "
-	       "`request-clearance` for its landing first. If the "
-	       "port's staff sign the command, it moves nothing, and stops the "
-	       "landing's pad until they run `release-pad`.",
+	       "gets the slot given by --to, or by --port and --pad; without "
+	       "these options, it gets its alternate. The new slot lasts 15 "
+	       "minutes at most, and ends within 30 minutes. If the slot is "
+	       "not free, or the port's rules forbid it, the aircraft keeps "
+	       "its old slot. In either case, the controller's order to the "
+	       "pad ends, and the aircraft may land only after a new "
+	       "`request-clearance`. A go-around is never refused because of "
+	       "its price: it costs at most the amount that you signed with "
+	       "the booking, or that you give as --max-price. If that amount "
+	       "is less than the price, the ledger counts the go-around as an "
+	       "emergency. With --to, nothing is sent if that pad has no free "
+	       "slot. A go-around ends an emergency, but is refused if the "
+	       "emergency was declared after this command started. If the port "
+	       "has reported a landing without identifying the aircraft, a "
+	       "go-around recalls that landing: the aircraft counts as in the "
+	       "air again. If an aircraft has taken off without a clearance, "
+	       "run `request-clearance` for its landing first. If the port's "
+	       "staff sign the command, it does not move the landing, but "
+	       "stops the landing's pad until they run `release-pad`.",
 	.words = "ID",
 	.examples = "  perch-wallet go-around 5f0c... --to haneda/B\n"
 		    "  perch-wallet go-around 5f0c... --port haneda --pad B "

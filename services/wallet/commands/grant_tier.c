@@ -24,8 +24,8 @@ const struct command command_grant_tier = {
 	.group = GROUP_AUTHORITY,
 	.summary = "set an operator's highest priority",
 	.doc = "Set the highest priority tier with which an operator may "
-	       "reserve. A higher tier displaces reservations of lower ones. "
-	       "The authority must sign this.",
+	       "reserve. A reservation of a higher tier displaces reservations "
+	       "of lower tiers. The authority must sign this.",
 	.examples = "  perch-wallet grant-tier --party b1c4... --tier 3 "
 		    "--config authority.conf",
 	.settings = own,

@@ -51,8 +51,9 @@ static int print_transitions(
 		puts(history.since == 1
 				? wallet_localize(wallet,
 					  "no reservation has changed yet")
-				: wallet_localize(wallet,
-					  "the evaluator has no changes"));
+				: wallet_localize(
+					  wallet, "the evaluator has no record "
+						  "of any change"));
 
 	if (code == EXIT_GRANTED)
 		gaps_warn(wallet, history.event.history->gaps,
@@ -135,10 +136,10 @@ static int run_command(struct wallet *wallet)
 		       (log.aircraft != NULL);
 	if (subjects > 1)
 		wallet_refuse(wallet, "ID --port --wallet --aircraft",
-			"give only one of these");
+			"give only one of these arguments");
 	if (is_log && (has_id || wallet->json))
 		wallet_refuse(wallet, has_id ? "ID --csv" : "--csv --json",
-			"give one of the two");
+			"give only one of these two options");
 	if (!is_log && (log.aircraft != NULL || from != NULL || to != NULL))
 		wallet_refuse(wallet, "--aircraft --from --to",
 			"these options filter the flight log; add --csv");
@@ -163,16 +164,17 @@ const struct command command_history = {
 	.name = "history",
 	.group = GROUP_ASK,
 	.summary = "list the state changes of reservations, or a flight log",
-	.doc = "List every state change of one reservation (ID), of a port, "
-	       "or of a wallet's reservations, oldest first. Without any of "
-	       "them, list those of this wallet. With --csv, print the flight "
-	       "log of an operator, a port or an aircraft instead: a line for "
-	       "each reservation, with its planned and real times in the "
-	       "port's local time. `perch-wallet status TRANSACTION --wallet "
-	       "SIGNER` proves a line. `perch-wallet clearance RESERVATION "
-	       "--out FILE` saves its clearance, and `perch-wallet verify FILE "
-	       "--at CLEARED` checks that without a network. The exit code is "
-	       "3 if the log may lack lines.",
+	.doc = "List every state change of one reservation (ID), of a port, or "
+	       "of a wallet's reservations, oldest first. By default, list the "
+	       "changes of this wallet's reservations. With --csv, print the "
+	       "flight log of an operator, a port or an aircraft instead: a "
+	       "line for each reservation, with its planned and actual times "
+	       "in the port's local time. `perch-wallet status TRANSACTION "
+	       "--wallet SIGNER` verifies a line against the ledger. "
+	       "`perch-wallet clearance RESERVATION --out FILE` saves a line's "
+	       "clearance, and `perch-wallet verify FILE --at CLEARED` checks "
+	       "the saved clearance offline. The exit code is 3 if the log may "
+	       "be incomplete.",
 	.words = "[ID]",
 	.examples = "  perch-wallet history\n"
 		    "  perch-wallet history --port haneda --json\n"

@@ -533,10 +533,10 @@ static void warn_of_cell(const struct import *import, size_t column,
 	if (import->sheet.cells[column][0] == '\0')
 		return;
 	snprintf(text, sizeof(text),
-		wallet_localize(import->wallet,
-			"%s: the registered port has \"%s\", and stays; "
-			"correct "
-			"the cell, or change the port with `%s`"),
+		wallet_localize(
+			import->wallet, "%s: the registered port has \"%s\", "
+					"which is left unchanged; correct the "
+					"cell, or change the port with `%s`"),
 		columns[column].heading, registered, command);
 	import_warn(import, text);
 }
@@ -633,11 +633,12 @@ static void warn_of_zone(const struct import *import,
 
 	snprintf(text, sizeof(text),
 		wallet_localize(import->wallet,
-			"zone: the registered clock differs from this zone at "
-			"%s, and stays. If the cell and this machine's tzdata "
-			"are up to date, run `set-local-time --port=%s "
-			"--zone=%s`, and ask the operators to check their "
-			"flights: bookings keep their time in UTC"),
+			"zone: the registered UTC offset differs from this "
+			"zone at %s, and is left unchanged. If the cell and "
+			"this machine's tzdata are up to date, run "
+			"`set-local-time --port=%s --zone=%s`, and ask the "
+			"operators to check their flights: bookings keep their "
+			"time in UTC"),
 		from, row->port.name, import->sheet.cells[ZONE]);
 	import_warn(import, text);
 }
@@ -660,7 +661,8 @@ static void report_existing(struct import *import, const struct port_row *row,
 		    sizeof(row->port.controller)) != 0) {
 		sheet_refuse(&import->sheet, NAME,
 			N_("a port with another controller has this name; "
-			   "choose another name, or give its present key"));
+			   "choose another name, or give the current key of "
+			   "that port's controller"));
 		return;
 	}
 	import->existing++;
@@ -842,15 +844,14 @@ const struct command command_import_ports = {
 	.name = "import-ports",
 	.group = GROUP_AUTHORITY,
 	.summary = "register the ports of a CSV file",
-	.doc = "Register the ports of a CSV file, and their controllers. Its "
-	       "headings are name, controller (a public key) and pads, and "
-	       "optionally latitude, longitude, zone, display_name and "
-	       "telephone. If a row has a mistake, nothing is registered. A "
-	       "second run skips the ports that exist, and warns of each cell "
-	       "that differs. The authority must sign "
-	       "this. run/docs/reference/files.md has more columns, and the "
-	       "forms of "
-	       "coordinates.",
+	.doc = "Register the ports of a CSV file, and their controllers. The "
+	       "file's column headings are name, controller (a public key) and "
+	       "pads, and optionally latitude, longitude, zone, display_name "
+	       "and telephone. If any row has an error, nothing is registered. "
+	       "A second run skips the ports that exist, and warns about each "
+	       "cell that differs from the ledger. The authority must sign "
+	       "this. run/docs/reference/files.md describes further columns, "
+	       "and the coordinate formats.",
 	.words = "FILE",
 	.examples = "  perch-wallet import-ports ports.csv --dry-run --config "
 		    "authority.conf",

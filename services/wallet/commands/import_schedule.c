@@ -8,10 +8,11 @@
 static const struct setting own[] = {
 	SETTING_IMPORT_DRY_RUN,
 	{"changed", "ACTION",
-		"for a row that differs from its booked flight: apply the "
-		"change, keep the flight, or add the row as a further flight "
-		"(default: keep, but another departure, port or aircraft is a "
-		"mistake); add also books a cancelled flight again"},
+		"what to do with a row that differs from its booked flight: "
+		"apply changes the flight, keep leaves it unchanged, and add "
+		"books the row as an additional flight, or books a cancelled "
+		"flight again (default: keep, but a different departure, port "
+		"or aircraft is an error)"},
 	{"date-order", "ORDER",
 		"the order of day, month and year in dates like 1/4/27: dmy, "
 		"mdy or ymd (default: the only order that fits all dates of "
@@ -19,8 +20,8 @@ static const struct setting own[] = {
 	SETTINGS_STOPS,
 	{"max-price", "AMOUNT",
 		"pay at most this for all new flights together, like 5000JPY; "
-		"5000 is in yen, too (default: ask on a terminal, else pay "
-		"nothing)"},
+		"the default currency is yen (default: ask if run on a "
+		"terminal, otherwise pay nothing)"},
 	{"max-hourly", "AMOUNT",
 		"pay at most this for an hour of overstay (default: the rate "
 		"of --max-price)"},
@@ -253,16 +254,15 @@ const struct command command_import_schedule = {
 	.name = "import-schedule",
 	.group = GROUP_RESERVE,
 	.summary = "book the flights of a CSV file",
-	.doc = "Book the flights of a CSV file. Its headings are aircraft, "
-	       "date, from, departure, to and arrival, and optionally "
-	       "from_pad, to_pad, slot (minutes), alternate and alternate_pad. "
-	       "Times are on each port's "
-	       "own clock. As with `pair`, an aircraft keeps its pad between "
-	       "two legs. If a row has a mistake, nothing is booked. A second "
-	       "run skips the flights that are booked, moved, cancelled or "
-	       "flown, and "
-	       "names the rows that have changed. "
-	       "run/docs/reference/files.md has the details.",
+	.doc = "Book the flights of a CSV file. The file's column headings are "
+	       "aircraft, date, from, departure, to and arrival, and "
+	       "optionally from_pad, to_pad, slot (minutes), alternate and "
+	       "alternate_pad. Times are in the local time of each port. As "
+	       "with `pair`, an aircraft keeps its pad between two legs. If "
+	       "any row has an error, nothing is booked. A second run skips "
+	       "the flights that are booked, moved, cancelled or flown, and "
+	       "lists the rows that have changed. run/docs/reference/files.md "
+	       "has the details.",
 	.words = "FILE",
 	.examples = "  perch-wallet import-schedule monday.csv --dry-run "
 		    "--config alice.conf\n"

@@ -234,9 +234,10 @@ static int print_aircraft(struct wallet *wallet, const char *serial)
 			owner->has_party ? owner->name
 					 : wallet_localize(wallet, "free"),
 			owner->has_party && !owner->registered
-				? wallet_localize(wallet,
-					  " (has reservations for it, "
-					  "but has not registered it)")
+				? wallet_localize(
+					  wallet, " (has reservations for this "
+						  "aircraft, but has not "
+						  "registered it)")
 				: "");
 		if (owner->mass > 0)
 			printf(wallet_localize(wallet, "  class %u, %u g\n"),
@@ -515,10 +516,11 @@ static int print_unproved(struct wallet *wallet, enum port_read_result result)
 	fprintf(stderr, "%s: %s: %s\n", wallet->program,
 		is_false ? perch_err_name(PERCH_ERR_ROOT) : "busy",
 		wallet_localize(wallet,
-			is_false ? N_("the evaluator's answer is not what the "
-				      "ledger proves; do not use it")
-				 : N_("the timetable changed while it was "
-				      "being verified; try again")));
+			is_false ? N_("the evaluator's response does not match "
+				      "the ledger's proof; do not use the "
+				      "response")
+				 : N_("the list of reservations changed while "
+				      "it was being verified; try again")));
 	return EXIT_UNKNOWN;
 }
 
@@ -717,7 +719,7 @@ static int run_command(struct wallet *wallet)
 	if (proved && port == NULL)
 		wallet_refuse(wallet, "--prove",
 			"only a port's list of reservations can be proved; "
-			"name PORT");
+			"give PORT");
 	wallet_open(wallet, NEED_EVALUATOR);
 	wallet_await_evaluator(wallet);
 	if (aircraft != NULL)
@@ -740,13 +742,11 @@ const struct command command_inquire = {
 	.alias = "inquiry",
 	.group = GROUP_ASK,
 	.summary = "list ports, reservations or free pads",
-	.doc = "List all ports, their display names, telephone numbers, "
-	       "pads, locks, stops and closures. With PORT, list its "
-	       "reservations. "
-	       "With PORT and --from, "
-	       "list the pads that are free then, their prices, and the "
-	       "reservations in the way. With --aircraft, show which operator "
-	       "owns an aircraft.",
+	.doc = "List all ports, their display names, telephone numbers, pads, "
+	       "locks, stops and closures. With PORT, list its reservations. "
+	       "With PORT and --from, list the pads that are free at that "
+	       "time, their prices, and the conflicting reservations. With "
+	       "--aircraft, show which operator owns an aircraft.",
 	.words = "[PORT]",
 	.examples = "  perch-wallet inquire\n"
 		    "  perch-wallet inquire haneda\n"

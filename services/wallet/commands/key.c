@@ -86,8 +86,8 @@ const struct command command_key = {
 	.summary = "create a key file, or print its public key",
 	.doc = "new: create a key file. show: print the public key of a key "
 	       "file; by default, of the key in the wallet's settings.\n"
-	       "The authority enrols the public key. The file has the secret "
-	       "key, which signs: keep it safe.",
+	       "The authority enrols the public key. The file contains the "
+	       "secret signing key, so keep the file safe.",
 	.words = "new|show [FILE]",
 	.examples = "  perch-wallet key new --out alice.key\n"
 		    "  perch-wallet key new alice.key --passphrase-file "

@@ -16,9 +16,9 @@
 
 static const struct setting own[] = {
 	{"touchdown", "WHEN",
-		"when the aircraft came down: `within` its clearance, or "
-		"`after` "
-		"its end; required once the clearance has ended"},
+		"when the aircraft touched down: `within` its clearance, or "
+		"`after` the clearance expired; required once the clearance "
+		"has ended"},
 	{0},
 };
 
@@ -48,9 +48,8 @@ static int64_t read_touchdown(
 	snprintf(text, sizeof(text),
 		wallet_localize(wallet,
 			"the clearance ended at %s. Give `after` if you know "
-			"that "
-			"the aircraft came down later, which is an incursion. "
-			"Otherwise give `within`"),
+			"that the aircraft touched down later, which is an "
+			"incursion. Otherwise give `within`"),
 		wallet_format_time(when, ended));
 	wallet_refuse(wallet, "--touchdown", text);
 }
@@ -133,17 +132,17 @@ const struct command command_landed = {
 	.name = "landed",
 	.group = GROUP_CONTROL,
 	.summary = "report that an aircraft has landed",
-	.doc = "Report that an aircraft stands on a pad. "
-	       "perch-controller does this by itself. Use this command if the "
-	       "pad's device has not seen the landing, and only while you see "
-	       "the aircraft there: the report ends the landing's lock, and "
-	       "the flight can no longer ask to land. A touchdown after the "
+	.doc = "Report that an aircraft stands on a pad. perch-controller does "
+	       "this by itself. Use this command if the pad's device has not "
+	       "detected the landing, and only while you see the aircraft "
+	       "there: the report releases the landing's lock, and the flight "
+	       "can no longer ask to land. A touchdown after the end of the "
 	       "clearance is an incursion, which blocks the pad until it is "
 	       "empty. If the landing has no lock, or is booked for another "
 	       "pad, its flight stays open until its operator runs "
 	       "`end-flight`. PORT/PAD is where you see the aircraft, and ID "
-	       "is "
-	       "the id of its landing. The port's controller must sign this.",
+	       "is the id of its landing. The port's controller must sign "
+	       "this.",
 	.words = "PORT/PAD ID",
 	.examples =
 		"  perch-wallet landed haneda/A 5f0c... --config haneda.conf",

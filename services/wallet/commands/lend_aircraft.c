@@ -16,7 +16,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	struct perch_key hirer = {{0}};
 
 	if (ends == (wallet_text(wallet, "party") != NULL))
-		wallet_refuse(wallet, "--end --party", "give one of the two");
+		wallet_refuse(wallet, "--end --party",
+			"give only one of these two options");
 	if (!ends)
 		hirer = wallet_key(wallet, "party");
 
@@ -31,10 +32,11 @@ const struct command command_lend_aircraft = {
 	.group = GROUP_RESERVE,
 	.summary = "let another operator fly your aircraft",
 	.doc = "Lend an aircraft that you have registered to another operator. "
-	       "Both of you can reserve for it then, but not for the same "
-	       "time. It has one hirer at a time. When you take it back or "
-	       "lend it to somebody else, the hirer's reservations for it are "
-	       "cancelled, except while it is in the air or on a pad.",
+	       "Both of you can then make reservations for it, but not for the "
+	       "same time. An aircraft has one hirer at a time. When you take "
+	       "the aircraft back or lend it to somebody else, the hirer's "
+	       "reservations for it are cancelled, except while it is in the "
+	       "air or on a pad.",
 	.words = "SERIAL",
 	.examples = "  perch-wallet lend-aircraft 1581F4BND223Q00A --party "
 		    "b1c4...\n"

@@ -75,17 +75,18 @@ static void print_text(
 				       "`perch-wallet set-limits --%s N`\n"),
 				use.kind->name);
 		else if (limit_is_near(use))
-			printf("  %s\n", wallet_localize(wallet,
-						 "nearly full, and no network "
-						 "can have more"));
+			printf("  %s\n",
+				wallet_localize(wallet,
+					"nearly full, and this limit cannot be "
+					"raised any further"));
 	}
 
 	for (size_t i = 0; i < wallet->network->node_count; i++) {
 		if (report->memory_short[i] > 0)
-			printf(wallet_localize(wallet,
-				       "%s has too little memory for these "
-				       "limits; its log says how much it "
-				       "needs\n"),
+			printf(wallet_localize(
+				       wallet, "%s has too little memory for "
+					       "these limits; its log shows "
+					       "how much it needs\n"),
 				wallet->network->nodes[i].name);
 	}
 }
@@ -119,9 +120,9 @@ const struct command command_limits = {
 	.group = GROUP_ASK,
 	.summary = "show the network's capacity limits and their use",
 	.doc = "Show how many live reservations, ports and operators the "
-	       "network has, and how many it may have. Name each node that has "
-	       "too little memory for these limits. The authority raises them "
-	       "with set-limits.",
+	       "network has, and how many it may have. The command also lists "
+	       "each node that has too little memory for these limits. The "
+	       "authority can raise the limits with set-limits.",
 	.examples = "  perch-wallet limits",
 	.run = run_command,
 };

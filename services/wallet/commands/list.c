@@ -76,9 +76,9 @@ const struct command command_list = {
 	.group = GROUP_ASK,
 	.summary = "list your live reservations",
 	.doc = "List the live reservations of your company in order of start, "
-	       "including those on a waiting list. Each reservation that has "
-	       "a slot is verified with a proof from the ledger. Nothing "
-	       "proves that the evaluator has listed all of them. In other "
+	       "including those on a waiting list. Each reservation that has a "
+	       "slot is verified with a proof from the ledger. There is no "
+	       "proof that the evaluator's list is complete. In other "
 	       "commands, the first 8 digits of an id are enough.",
 	.examples = "  perch-wallet list",
 	.run = run_command,

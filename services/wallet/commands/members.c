@@ -65,8 +65,8 @@ static int run_command(struct wallet *wallet)
 
 	if (!is_found)
 		wallet_refuse(wallet, path,
-			"cannot read a change of this network's members; "
-			"check the path and --genesis");
+			"cannot read a membership change of this network from "
+			"the file; check the path and --genesis");
 	print_change(wallet, &last);
 	return EXIT_GRANTED;
 }
@@ -75,9 +75,10 @@ const struct command command_members = {
 	.name = "members",
 	.group = GROUP_AUTHORITY,
 	.summary = "show the last change in a members file",
-	.doc = "Show the block and the time of the last valid change in FILE, "
-	       "a copy of GENESIS.members. Of two copies, keep that with the "
-	       "later time. This needs no network.",
+	.doc = "Show the block and the time of the last valid membership "
+	       "change in FILE, which is a copy of GENESIS.members. If you "
+	       "have two copies, keep the copy with the later time. This "
+	       "command works offline.",
 	.words = "FILE",
 	.examples = "  perch-wallet members genesis.zpl.members --genesis "
 		    "genesis.zpl",

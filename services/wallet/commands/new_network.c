@@ -74,9 +74,10 @@ static bool read_public_key(struct new_network *job, struct roster_entry *entry)
 
 	job->roster.line = entry->line;
 	return roster_refuse(&job->roster,
-		wallet_localize(job->wallet,
-			"cannot read the file of key= (%s); put it beside the "
-			"list, or write the 64 hex digits of the public key"),
+		wallet_localize(
+			job->wallet, "cannot read the file given as key= (%s); "
+				     "put it beside the list, or write the 64 "
+				     "hex digits of the public key"),
 		strerror(error));
 }
 
@@ -218,9 +219,9 @@ static bool write_folder(struct new_network *job)
 	struct stat info;
 
 	if (lstat(job->folder, &info) == 0)
-		return refuse_writing(job,
-			wallet_localize(job->wallet,
-				"the folder exists, and is never overwritten"));
+		return refuse_writing(job, wallet_localize(job->wallet,
+						   "the folder already exists, "
+						   "and is never overwritten"));
 	if (!temporary_path(
 		    job->draft, sizeof(job->draft), job->folder, ".XXXXXX") ||
 		mkdtemp(job->draft) == NULL)
@@ -272,9 +273,8 @@ static void print_notes(
 			entry->name, entry->stem, entry->stem);
 
 	if (entry->kind == ROSTER_NODE)
-		printf(wallet_localize(wallet,
-			       "  The firewall must admit the TCP ports %u to "
-			       "%u.\n"),
+		printf(wallet_localize(wallet, "  The firewall must allow TCP "
+					       "ports %u to %u.\n"),
 			entry->endpoint.port,
 			entry->endpoint.port + role->port_count - 1);
 	if (entry->kind == ROSTER_NODE && engine && strcmp(engine, "etcd") == 0)
@@ -283,7 +283,7 @@ static void print_notes(
 				     "node.conf.\n"));
 	if (entry->kind == ROSTER_EVALUATOR)
 		printf(wallet_localize(wallet,
-			       "  The firewall must admit the TCP port %u.\n"),
+			       "  The firewall must allow TCP port %u.\n"),
 			entry->endpoint.port);
 
 	if (driver != NULL && strcmp(driver, "sim") == 0)
@@ -427,13 +427,14 @@ static const char *notes(void)
 	       "# begins a comment:\n\n"
 	       "  network NAME                once; engine=raft|bft|pow|etcd "
 	       "max-faulty=N\n"
-	       "                              observers=anyone "
-	       "approvals=N protocol-version=N\n"
+	       "                              observers=anyone approvals=N "
+	       "protocol-version=N\n"
 	       "                              quota=N, the operators' default "
 	       "(120000)\n"
-	       "  node NAME HOST[:PORT]       on three TCP ports in a row, "
+	       "  node NAME HOST[:PORT]       uses 3 consecutive TCP ports, "
 	       "from 7001\n"
-	       "  evaluator NAME HOST[:PORT]  on 7100; a port needs one\n"
+	       "  evaluator NAME HOST[:PORT]  on 7100; required if there is a "
+	       "port\n"
 	       "  port NAME pads=A,B          driver=program|mqtt|mavlink|sim "
 	       "at=35.55,139.78\n"
 	       "  pad PORT/PAD                its position: "
@@ -446,13 +447,14 @@ static const char *notes(void)
 	       "  authority [NAME]            makes all later changes; list "
 	       "three or more\n\n"
 	       "With four or more nodes, the defaults are bft and the largest "
-	       "max-faulty. A change needs the approvals of a majority of "
-	       "the authority keys: 2 of 2, or 2 of 3.\n\n"
+	       "max-faulty. A change needs the approvals of a majority of the "
+	       "authority keys: 2 of 2, or 2 of 3.\n\n"
 	       "HOST is a name or an address; IPv6 with a port is like "
 	       "[2001:db8::1]:7001. Each party also takes:\n\n"
 	       "  key=HEX or key=FILE  its public key, as `perch-wallet key` "
 	       "prints it.\n"
-	       "                       Without it, a secret key is made here\n"
+	       "                       Without it, a secret key is generated "
+	       "here\n"
 	       "  on=MACHINE           its folder (default: its name)\n\n";
 }
 
@@ -468,7 +470,7 @@ const struct command command_new_network = {
 	.summary = "write the genesis and each machine's settings",
 	.doc = "Write the genesis of a new network, and a folder with the "
 	       "settings of each machine. Then print what to run on each "
-	       "machine, and which faults the network withstands. Nothing is "
+	       "machine, and which faults the network tolerates. Nothing is "
 	       "sent, and no file is overwritten.",
 	.words = "LIST",
 	.notes = notes,

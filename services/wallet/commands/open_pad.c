@@ -7,8 +7,8 @@
 static const struct setting own[] = {
 	SETTINGS_PADS,
 	{"number", "N",
-		"number of the closure (default: your only closure there, "
-		"which needs an evaluator)"},
+		"number of the closure (default: your closure there, if you "
+		"have only one; finding it needs an evaluator)"},
 	{"planned", NULL, "without --number: look only at planned closures"},
 	{0},
 };
@@ -44,7 +44,7 @@ static int refuse(const struct wallet *wallet, const struct restrictions *list,
 		return restrictions_refuse(wallet, list, "other_closure",
 			wallet_localize(wallet,
 				"none of these closures is yours; ask the "
-				"side that has closed the pad to open it"));
+				"party that closed the pad to open it"));
 	return restrictions_refuse(wallet, list, "unknown_closure",
 		wallet_localize(wallet,
 			"you have no such closure; end the closure of a "
@@ -89,8 +89,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		!options_flag(&wallet->options, "planned"))
 		return restrictions_refuse(wallet, &list, "unknown_closure",
 			wallet_localize(wallet,
-				"no closure of yours has begun here; to call "
-				"off the planned one, give --planned"));
+				"none of your closures here has begun; to "
+				"cancel a planned closure, give --planned"));
 
 	/* Closures from before protocol version 3 share their numbers. */
 	bool is_shared = false;
@@ -114,12 +114,13 @@ const struct command command_open_pad = {
 	.name = "open-pad",
 	.group = GROUP_CONTROL,
 	.summary = "end a closure of a pad, or of a whole port",
-	.doc = "End one closure, or call off a planned one. Other closures "
-	       "stay, and the command lists them. With --all-pads, it ends the "
-	       "closure of the whole port, and not the repair of one pad. If "
-	       "you have several closures there, it lists them, and needs "
-	       "--number. The port or the authority must sign this. Neither "
-	       "can end a closure of the other.",
+	.doc = "End one closure, or cancel a planned closure. Other closures "
+	       "stay in force, and the command lists them. With --all-pads, "
+	       "the command ends a closure of the whole port, but no closure "
+	       "of a single pad. If you have several closures there, the "
+	       "command lists them, and you must choose one with --number. The "
+	       "port or the authority must sign this. Neither can end a "
+	       "closure that the other has made.",
 	.examples = "  perch-wallet open-pad --port haneda --pad A --config "
 		    "authority.conf\n"
 		    "  perch-wallet open-pad --port naha --all-pads --number "

@@ -12,29 +12,27 @@ enum { TRIES = 8 };
 static const struct setting own[] = {
 	{"port", "NAME", "port of the take-off", NULL, true},
 	{"pad", "NAME",
-		"pad of the take-off (default: that of the aircraft's last "
-		"landing, or a free one)"},
+		"pad of the take-off (default: the pad of the aircraft's last "
+		"landing, or a free pad)"},
 	{"from", "TIME",
 		"start of the take-off's window: +10m (default) or "
 		"2026-01-31T08:30:00Z",
 		"+10m"},
 	{"to-port", "NAME", "port of the landing", NULL, true},
 	{"to-pad", "NAME",
-		"pad of the landing (default: that of the aircraft's next "
-		"take-off, or a free one)"},
+		"pad of the landing (default: the pad of the aircraft's next "
+		"take-off, or a free pad)"},
 	{"arrive", "TIME",
-		"start of the landing's window; the earliest is 60s after "
-		"--from",
+		"start of the landing's window; at least 60s after --from",
 		NULL, true},
 	{"for", "DURATION", "length of each window, up to 24h (default: 5m)",
 		"5m"},
 	{"aircraft", "SERIAL",
-		"serial number of the aircraft (ASTM F3411); without it, a "
-		"pair gets no clearance"},
+		"serial number of the aircraft (ASTM F3411); without it, the "
+		"flight gets no clearance"},
 	{"alternate", "PLACE",
 		"PORT or PORT/PAD to land on if --to-pad is closed or taken by "
-		"a "
-		"higher tier"},
+		"a reservation of a higher tier"},
 	{"tier", "N",
 		"priority tier from 0 (default) to 7, as granted by the "
 		"authority; a higher tier displaces a lower tier",

@@ -47,14 +47,15 @@ const struct command command_places = {
 	.group = GROUP_FLY,
 	.summary = "list the places to which a flight can divert",
 	.doc = "List the places where an aircraft in the air can land: each "
-	       "pad "
-	       "of its destination, its alternate, its port of departure, and "
-	       "the nearest ports. Each has its distance from the destination, "
-	       "its first slot and its price, or the reason why it is not "
-	       "free. ID is either half of the flight. Nothing is sent: take a "
-	       "place with `go-around --to`, or name it in `emergency`. This "
-	       "needs the evaluator, and the answer has no proof. The operator "
-	       "or the destination's port can ask; the role `fly` suffices.",
+	       "pad of its destination, its alternate, its port of departure, "
+	       "and the nearest ports. For each place, the list shows the "
+	       "distance from the destination, the first free slot and its "
+	       "price, or the reason why the place is not free. ID is the id "
+	       "of the flight's take-off or landing. Nothing is sent: to "
+	       "divert to a place, use `go-around --to` or `emergency`. This "
+	       "needs the evaluator, whose response is not verified with a "
+	       "proof. The operator or the destination's port can run this "
+	       "command; a device needs only the role `fly`.",
 	.words = "ID",
 	.examples = "  perch-wallet places 5f0c...",
 	.run = run_command,

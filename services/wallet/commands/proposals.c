@@ -19,17 +19,18 @@ static void print_proposal(const struct wallet *wallet,
 	const struct perch_proposal *proposal, unsigned needed)
 {
 	char text[OP_TEXT_SIZE], hex[65], when[64];
-	printf(wallet_localize(wallet,
-		       "%zu of %u keys have agreed; it waits until %s\n"),
+	printf(wallet_localize(wallet, "%zu of %u keys have approved; the "
+				       "proposal expires at %s\n"),
 		proposal->approvers_count, needed,
 		wallet_format_time(when, proposal->until));
 
 	for (size_t i = 0; i < proposal->ops_count; i++)
 		printf("  %s\n", text_of(text, &proposal->ops[i]));
 	if (proposal->op_count == 0)
-		puts(wallet_localize(wallet,
-			"  the evaluator lacks the block with this proposal's "
-			"operations; ask the holder of a key that has agreed"));
+		puts(wallet_localize(
+			wallet, "  the evaluator does not have the block with "
+				"this proposal's operations; ask the holder of "
+				"a key that has approved it"));
 	else if (proposal->ops_count < proposal->op_count)
 		printf(wallet_localize(wallet, "  and %zu more operations\n"),
 			proposal->op_count - proposal->ops_count);
@@ -47,8 +48,8 @@ static void print_proposal(const struct wallet *wallet,
 				wallet, perch_hex(hex, &proposal->hash,
 						sizeof(proposal->hash))));
 	else
-		puts(wallet_localize(wallet, "  to agree, run the same command "
-					     "as the first key did"));
+		puts(wallet_localize(wallet, "  to approve, run the same "
+					     "command as the first key did"));
 	printf("  %s perch-wallet withdraw %s\n",
 		wallet_localize(wallet, "to take back your approval:"),
 		wallet_with_settings(wallet, perch_hex(hex, &proposal->hash,
@@ -100,8 +101,9 @@ static void print_all(
 	}
 
 	if (all->waiting_count == 0)
-		printf(wallet_localize(wallet, "no proposal is pending; keys "
-					       "that a change needs: %u\n"),
+		printf(wallet_localize(
+			       wallet, "no proposal is pending; approvals "
+				       "required for a change: %u\n"),
 			all->needed);
 	for (size_t i = 0; i < all->waiting_count; i++)
 		print_proposal(wallet, &all->waiting[i], all->needed);
@@ -125,13 +127,14 @@ const struct command command_proposals = {
 	.name = "proposals",
 	.group = GROUP_ASK,
 	.summary = "list the changes that wait for more approvals",
-	.doc = "List the changes that too few keys of the authority have "
-	       "signed so far (see set-approvals): what they are, who has "
-	       "agreed, and until when others can. To agree, run the `approve` "
-	       "command that is shown here, with your own key. A corrected "
-	       "proposal does not end the wrong one: take your approval back "
-	       "with the `withdraw` command. Each key can have two proposals "
-	       "of its own pending; a third is refused.",
+	.doc = "List the proposed changes that still need approvals from keys "
+	       "of the authority (see set-approvals): the operations, the keys "
+	       "that have approved, and the expiry time. To approve a "
+	       "proposal, run the `approve` command that is shown with it, "
+	       "with your own key. Proposing a corrected change does not "
+	       "cancel the wrong proposal: take your approval back with the "
+	       "`withdraw` command. Each key can have two proposals of its own "
+	       "pending; a third is refused.",
 	.examples = "  perch-wallet proposals --config authority.conf",
 	.run = run_command,
 };

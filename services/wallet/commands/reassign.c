@@ -7,11 +7,12 @@ static const struct setting own[] = {
 	{"aircraft", "SERIAL", "serial number of the aircraft that takes over",
 		NULL, true},
 	{"swap", NULL,
-		"also give that aircraft's flights in the same time to the "
-		"first aircraft"},
+		"exchange flights: also give the new aircraft's flights in the "
+		"same period to the original aircraft"},
 	{"stand-in", "SERIAL",
-		"with --swap: a third, free aircraft, if a port needs a class "
-		"or a mass; it does not fly"},
+		"with --swap: a third, free aircraft that holds the flights "
+		"during the swap, if a port requires a class or a mass; it "
+		"does not fly"},
 	SETTINGS_SELECTION,
 	{0},
 };

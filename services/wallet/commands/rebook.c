@@ -16,8 +16,8 @@ const struct command command_rebook = {
 	.group = GROUP_RESERVE,
 	.summary = "book a cancelled or lost flight again",
 	.doc = "Book the selected flights again after they were cancelled or "
-	       "have lost their slots. Each gets its old times, or else the "
-	       "first free times after them. ID is the id of a flight's "
+	       "have lost their slots. Each flight gets its old times, or else "
+	       "the first free times after them. ID is the id of a flight's "
 	       "take-off or landing. The wallet first shows the cost and the "
 	       "times.",
 	.words = "ID",

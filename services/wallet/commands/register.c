@@ -22,7 +22,7 @@ static const struct setting own[] = {
 	SETTING_DISPLAY_NAME,
 	SETTING_TELEPHONE,
 	{"party", "KEY",
-		"public key of the party; for a port, the one of its "
+		"public key of the party; for a port, the public key of its "
 		"controller",
 		NULL, true},
 	{"quota", "N",
@@ -35,7 +35,7 @@ static const struct setting own[] = {
 		"port: latitude and longitude in degrees, like "
 		"35.5494,139.7798, for maps"},
 	{"lead", "DURATION",
-		"port: lead time, the least time between a booking and its "
+		"port: lead time, the minimum time between a booking and its "
 		"start (default: 0s)",
 		"0s"},
 	{"before", "DURATION",
@@ -47,15 +47,16 @@ static const struct setting own[] = {
 		"reservation (default: 0s)",
 		"0s"},
 	{"duration", "DURATION",
-		"port: length of a reservation that names no end (default: 5m)",
+		"port: default length of a reservation that gives no end "
+		"(default: 5m)",
 		"5m"},
 	{"hold", "DURATION",
 		"port: time to confirm a new reservation before it expires; 0s "
 		"(default): no need to confirm",
 		"0s"},
 	{"no-show", "DURATION",
-		"port: how long a slot is kept from its start if no aircraft "
-		"comes; 0s (default): to its end",
+		"port: how long after its start a slot is kept if no aircraft "
+		"comes; 0s (default): until its end",
 		"0s"},
 	SETTING_APPROVALS,
 	{0},
@@ -69,7 +70,7 @@ static enum perch_err write_port(
 
 	if (wallet_text(wallet, "pads") == NULL)
 		wallet_refuse(wallet, "--pads",
-			"missing; name the pads of the port, like A,B");
+			"missing; give the pads of the port, like A,B");
 	if (!wallet_port(wallet, &port) || port.pads_count == 0)
 		return PERCH_ERR_LENGTH;
 	port.controller = *key;
@@ -147,8 +148,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		profile.display_name[0] != '\0' || profile.telephone[0] != '\0';
 	if (is_described && !has_profile)
 		wallet_refuse(wallet, "--display-name --telephone",
-			"only a port or an operator has these; leave these "
-			"options out");
+			"these options apply only to a port or an operator; "
+			"leave them out");
 
 	if (is_port)
 		err = write_port(wallet, tx, &key);
@@ -175,12 +176,11 @@ const struct command command_register = {
 	.group = GROUP_AUTHORITY,
 	.summary = "register a party or a port",
 	.doc = "Register an operator, a controller, an observer or a port. "
-	       "From protocol version 3 on, a key can also get a seat in the "
-	       "authority. "
-	       "WHAT is operator, controller, observer, authority or port. "
-	       "With a port, "
-	       "its controller is registered, too. Each port needs a key of "
-	       "its own. The authority must sign this.",
+	       "From protocol version 3 on, a key can also be added to the "
+	       "authority. WHAT is operator, controller, observer, authority "
+	       "or port. Registering a port also registers its controller. "
+	       "Each port needs a key of its own. The authority must sign "
+	       "this.",
 	.words = "WHAT",
 	.examples =
 		"  perch-wallet register operator --name alice --party b1c4... "

@@ -31,7 +31,8 @@ static unsigned read_mass(const struct wallet *wallet, bool ends)
 	if ((text == NULL) != (wallet_text(wallet, "class") == NULL) ||
 		(text != NULL && ends))
 		wallet_refuse(wallet, "--mass --class",
-			"give both or neither, and not with --end");
+			"give both options or neither, and do not combine them "
+			"with --end");
 	if (text == NULL)
 		return 0;
 
@@ -42,7 +43,7 @@ static unsigned read_mass(const struct wallet *wallet, bool ends)
 	grams *= strcmp(unit, "kg") == 0 ? 1000 : strcmp(unit, "g") == 0;
 	if (!(grams >= 1 && grams <= (double)field_kinds[FIELD_MASS].max))
 		wallet_refuse(wallet, "--mass",
-			"a mass is like 249g or 4.2kg, up to 10000kg");
+			"expected a mass like 249g or 4.2kg, up to 10000kg");
 	return (unsigned)(grams + 0.5);
 }
 
@@ -72,7 +73,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	struct perch_key party = {{0}};
 
 	if (ends && names_party)
-		wallet_refuse(wallet, "--end --party", "give one of the two");
+		wallet_refuse(wallet, "--end --party",
+			"give only one of these two options");
 	if (names_party)
 		party = wallet_key(wallet, "party");
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
@@ -90,14 +92,15 @@ const struct command command_register_aircraft = {
 	.name = "register-aircraft",
 	.group = GROUP_RESERVE,
 	.summary = "register the owner of an aircraft",
-	.doc = "Register an aircraft for yourself. Then nobody else can "
-	       "reserve for it. SERIAL is its serial number, as in `reserve "
-	       "--aircraft`. This is refused if another operator has "
-	       "registered the aircraft, or has a reservation for it. Then "
-	       "ask the authority, which can register it for you with "
-	       "--party. That cancels the reservations of others for it, "
-	       "except while it is in the air or on a pad. An operator can "
-	       "register 256 aircraft.",
+	.doc = "Register an aircraft as yours, so that nobody else can make "
+	       "reservations for it. SERIAL is its serial number, as in "
+	       "`reserve --aircraft`. The command is refused if another "
+	       "operator has registered the aircraft, or has a reservation for "
+	       "it. In that case, ask the authority, which can register the "
+	       "aircraft for you with --party. A registration by the authority "
+	       "cancels other operators' reservations for the aircraft, except "
+	       "while it is in the air or on a pad. An operator can register "
+	       "up to 256 aircraft.",
 	.words = "SERIAL",
 	.examples = "  perch-wallet register-aircraft 1581F4BND223Q00A "
 		    "--config alice.conf\n"

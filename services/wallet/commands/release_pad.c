@@ -10,10 +10,10 @@
 static const struct setting own[] = {
 	SETTINGS_PADS,
 	{"number", "N",
-		"number of the stop (default: that of your own stop, which "
-		"needs an evaluator)"},
+		"number of the stop (default: your own stop; finding it needs "
+		"an evaluator)"},
 	{"override", NULL,
-		"end the stop of another key, which --number names; needs the "
+		"release another key's stop, given by --number; needs the "
 		"port's own key or the role manage"},
 	{0},
 };
@@ -44,8 +44,8 @@ static int find_own_stop(struct wallet *wallet, uint64_t *number)
 			wallet_localize(wallet,
 				"this key has no stop here. Ask those who have "
 				"stopped the pad to release it. If they are "
-				"gone, a manager checks the pad, and gives "
-				"--override and --number"));
+				"absent, a manager must check the pad, and "
+				"then give --override and --number"));
 	if (count > 1)
 		return restrictions_refuse(wallet, &stops, "several",
 			wallet_localize(wallet,
@@ -77,22 +77,23 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 const struct command command_release_pad = {
 	.name = "release-pad",
 	.group = GROUP_CONTROL,
-	.summary = "end your stop of a pad",
-	.doc = "End your own stop of a pad, after `stop-pad`, `revoke` or "
-	       "`go-around`. Look at the pad first: if yours is the last stop, "
-	       "an aircraft that waits can land at once. The command lists the "
-	       "stops and closures that remain, each with its number, owner "
-	       "and reason. A manager can end an absent colleague's stop with "
-	       "--override and --number, which the ledger records. This ends "
-	       "neither a closure nor a fault of the pad's device.",
+	.summary = "release your stop of a pad",
+	.doc = "Release your own stop of a pad, which you made with "
+	       "`stop-pad`, `revoke` or `go-around`. Look at the pad first: if "
+	       "yours is the last stop, a waiting aircraft can land at once. "
+	       "The command lists the remaining stops and closures, each with "
+	       "its number, owner and reason. A manager can release an absent "
+	       "colleague's stop with --override and --number; the ledger "
+	       "records the override. This command does not end a closure, or "
+	       "a fault of the pad's device.",
 	.examples = "  perch-wallet release-pad --port haneda --pad A --config "
 		    "haneda.conf\n"
 		    "  perch-wallet release-pad --port haneda --pad A --number "
 		    "7 --override \\\n"
 		    "      --config haneda.conf",
 	.settings = own,
-	.granted = N_("the stop is released; stay clear: an aircraft that "
-		      "waits can now land or start"),
+	.granted = N_("the stop is released; stay clear: a waiting aircraft "
+		      "can now land or start"),
 	.write_tx = write_tx,
 	.submit = restrictions_submit,
 };

@@ -31,14 +31,13 @@ const struct command command_remove_device = {
 	.summary = "remove a device of your company",
 	.doc = "Remove a device of your company at once. DEVICE is its key, or "
 	       "its label; a label needs the evaluator. Reservations and "
-	       "clearances stay, and other devices can go on with them. A "
-	       "device that returns needs a new key. The company's own key or "
-	       "a "
-	       "device with the role manage must sign this.",
+	       "clearances stay, and other devices can continue to use them. "
+	       "To join again, a removed device needs a new key. The company's "
+	       "own key or a device with the role manage must sign this.",
 	.words = "DEVICE",
 	.examples = "  perch-wallet remove-device \"Aiko's phone\"",
-	.granted = N_("the device is removed. If it was an operator's, its "
-		      "open requests to take off stay until `perch-wallet "
-		      "abort`"),
+	.granted = N_("the device is removed. If it belonged to an operator, "
+		      "its requests to take off stay open until you run "
+		      "`perch-wallet abort`"),
 	.write_tx = write_tx,
 };

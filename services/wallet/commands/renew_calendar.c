@@ -15,9 +15,9 @@ const struct command command_renew_calendar = {
 	.group = GROUP_KEYS,
 	.summary = "change the secret address of your calendar",
 	.doc = "Change the secret address of your company's calendar, at each "
-	       "web server of the network. The addresses of all its keys and "
-	       "devices stop working, and "
-	       "the desk shows new ones. The company's own key or a device "
+	       "web server of the network. The calendar addresses of all the "
+	       "company's keys and devices stop working, and the booking desk "
+	       "shows the new addresses. The company's own key or a device "
 	       "with the role manage must sign this.",
 	.examples = "  perch-wallet renew-calendar",
 	.granted = N_("the calendar has a new address; the desk shows it"),

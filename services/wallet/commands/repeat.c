@@ -12,7 +12,7 @@ static const struct setting own[] = {
 		"days of the week, like mon-fri or mon,wed,sat (default: every "
 		"day)"},
 	{"all-or-none", NULL,
-		"book nothing if a day has an obstacle (default: skip that "
+		"book nothing if any day cannot be booked (default: skip that "
 		"day)"},
 	SETTINGS_SELECTION,
 	{0},
@@ -71,10 +71,10 @@ const struct command command_repeat = {
 	.group = GROUP_RESERVE,
 	.summary = "copy flights to later days",
 	.doc = "Book the selected flights on later days, at the same local "
-	       "times. ID is the id of a flight's take-off or landing. The "
-	       "wallet skips and names an aircraft's day on which a port is "
-	       "closed or a slot is taken. A second run skips the copies that "
-	       "exist.",
+	       "times. ID is the id of a flight's take-off or landing. If a "
+	       "port is closed or a slot is taken, the wallet skips that day "
+	       "for the aircraft, and reports the skipped day. A second run "
+	       "skips the copies that exist.",
 	.words = "ID",
 	.examples =
 		"  perch-wallet repeat 5f0c... --select day --on mon-fri \\\n"

@@ -10,8 +10,8 @@ static const struct setting own[] = {
 	{"by", "KEY", "new public key, from `perch-wallet key new`", NULL,
 		true},
 	{"end-devices-since", "TIME",
-		"also remove the devices that were added or changed since "
-		"then: a time before the theft, like -2h, or all"},
+		"also remove the devices that were added or changed since this "
+		"time: a time before the key was stolen, like -2h, or all"},
 	{0},
 };
 

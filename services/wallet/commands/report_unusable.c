@@ -8,8 +8,8 @@ static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
 	{"pad", "NAME", "name of the pad", NULL, true},
 	{"reason", "TEXT",
-		"why the pad cannot be used, up to 64 bytes (default: it can "
-		"be used again)"},
+		"why the pad cannot be used, up to 64 bytes (default: report "
+		"that the pad is usable again)"},
 	{0},
 };
 
@@ -27,11 +27,12 @@ const struct command command_report_unusable = {
 	.group = GROUP_CONTROL,
 	.summary = "report that a pad cannot be used now",
 	.doc = "Report that a pad cannot be used now. For 10 minutes, or until "
-	       "a report without --reason, nothing is cleared on the pad and "
-	       "no take-off towards it. All reservations stay. The port's "
-	       "controller must sign this. A running perch-controller does it "
-	       "by itself. This is for the fault of a device. If a person is "
-	       "on the pad, use `stop-pad`.",
+	       "a report without --reason, no movement is cleared on the pad, "
+	       "and no take-off towards the pad is cleared. All reservations "
+	       "stay. The port's controller must sign this. A running "
+	       "perch-controller sends this report automatically. Use this "
+	       "command for a device fault. If a person is on the pad, use "
+	       "`stop-pad`.",
 	.examples = "  perch-wallet report-unusable --port haneda --pad A "
 		    "--reason shower \\\n"
 		    "      --config haneda.conf",

@@ -33,8 +33,8 @@ static unsigned read_measure(
 	if (!number_parse(&value, text) || value < 0 ||
 		value > (double)kind->max)
 		wallet_refuse_value(wallet, kind->name,
-			N_("give a number without a unit, like 4.5; --help has "
-			   "the unit"));
+			N_("give a number without a unit, like 4.5; see --help "
+			   "for the unit"));
 
 	unsigned whole = (unsigned)value;
 	*has |= 1u << (field - FIELD_WIND);
@@ -54,7 +54,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	report.visibility = read_measure(wallet, FIELD_VISIBILITY, &report.has);
 	if (report.has == 0)
 		wallet_refuse(wallet, "--wind --gust --rain --visibility",
-			"give at least one of them");
+			"give at least one of these options");
 
 	if (perch_tx_report_weather_by_hand(tx, &report) != PERCH_OK)
 		wallet_refuse_values(
@@ -67,12 +67,12 @@ const struct command command_report_weather = {
 	.name = "report-weather",
 	.group = GROUP_CONTROL,
 	.summary = "report the weather at a port",
-	.doc = "Report the weather that you observe at a port. Its rules about "
-	       "the weather use this for an hour, or until a person's next "
-	       "report, which replaces all values. Where perch-controller "
-	       "reports a worse value, that value counts. A rule refuses "
-	       "clearances if it needs a value that neither report has. The "
-	       "port's key or one of its devices must sign this.",
+	.doc = "Report the weather that you observe at a port. The port's "
+	       "weather rules use this report for an hour, or until the next "
+	       "manual report, which replaces all values. If perch-controller "
+	       "reports a worse value, the worse value applies. A rule refuses "
+	       "clearances if it needs a value that neither report contains. "
+	       "The port's key or one of its devices must sign this.",
 	.examples = "  perch-wallet report-weather --port haneda --wind 4.5 "
 		    "--gust 7 --rain 0 \\\n"
 		    "      --config haneda.conf",

@@ -17,13 +17,13 @@ static const struct setting own[] = {
 	{"movement", "WORD",
 		"departure or arrival; needed if the slot permits either"},
 	{"seen-at", "PLACE",
-		"PORT/PAD where you have seen the reservation; refuse if it is "
-		"elsewhere (default: read it now)"},
+		"PORT/PAD where you have seen the reservation; refuse if the "
+		"reservation has moved (default: read its pad now)"},
 	{"seen-version", "N",
-		"the version that you have seen; refuse a take-off, or a "
-		"landing "
-		"after a go-around or a reported landing, if it has another "
-		"(default: read it now)"},
+		"the reservation's version that you have seen; if the current "
+		"version differs, refuse a request to take off, or a request "
+		"to land that follows a go-around or a reported landing "
+		"(default: read the version now)"},
 	{"now", NULL,
 		"take off before the window: move the flight forward to now, "
 		"if the aircraft has landed on this pad"},
@@ -95,13 +95,13 @@ static void explain_take_off(
 {
 	wallet->granted = wallet_localize(wallet,
 		"clearance requested; wait for the port's answer\n"
-		"  A request to take off counts for 2 minutes, and "
-		"only if the aircraft stands on the pad now.");
+		"  A request to take off is valid for 2 minutes, and only if "
+		"the aircraft stands on the pad now.");
 	if (is_short && result->exit_code == EXIT_REFUSED &&
 		strcmp(result->reason, "expired") == 0)
 		result->text = wallet_localize(wallet,
-			"no block had the request within 10 s; check "
-			"this machine's clock and ask again");
+			"the request was not included in a block within 10 s; "
+			"check this machine's clock, and repeat the command");
 	if (result->exit_code == EXIT_UNKNOWN && !result->not_sent)
 		result->start = (struct start_verdict){
 			.text = wallet_localize(wallet,
@@ -154,20 +154,20 @@ const struct command command_request_clearance = {
 	.group = GROUP_FLY,
 	.summary = "ask for a clearance to take off or land",
 	.doc = "Ask the port's controller for a clearance to take off or land. "
-	       "ID is the id of the reservation. The request names its pad and "
-	       "version, which the command reads from the evaluator or the "
-	       "ledger, so it is refused after a later abort or diversion. The "
-	       "request stays open after "
-	       "this command has ended, so the aircraft may start; "
-	       "`perch-wallet abort ID` stops that. "
-	       "A request to take off counts for 2 minutes, and only if the "
-	       "aircraft stood on the pad when it was made. Otherwise ask "
-	       "again, also after the staff have released the pad. "
-	       "A request to land says that the aircraft is in the air: it "
-	       "recalls a landing whose aircraft the port has not identified, "
-	       "and begins a flight that has left without a clearance. "
-	       "`perch-wallet status ID` shows the answer, or why there is "
-	       "none.",
+	       "ID is the id of the reservation. The request contains the "
+	       "reservation's pad and version, which the command reads from "
+	       "the evaluator or the ledger, so the request is refused after a "
+	       "later abort or diversion. The request stays open after this "
+	       "command has exited, so the aircraft may start; `perch-wallet "
+	       "abort ID` prevents that. A request to take off is valid for 2 "
+	       "minutes, and only if the aircraft stood on the pad when the "
+	       "request was made. Otherwise, send a new request; do so also "
+	       "after the port's staff have released the pad. A request to "
+	       "land declares that the aircraft is in the air: it recalls a "
+	       "landing that the port has reported without identifying the "
+	       "aircraft, and begins a flight that has taken off without a "
+	       "clearance. `perch-wallet status ID` shows the port's response, "
+	       "or why there is none.",
 	.words = "ID",
 	.examples = "  perch-wallet request-clearance 5f0c...",
 	.settings = own,

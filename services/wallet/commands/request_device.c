@@ -71,11 +71,11 @@ static int run_command(struct wallet *wallet)
 	if (picture == NULL)
 		(void)qr_output_text(wallet, NULL, text);
 	fprintf(stderr, "%s\n",
-		wallet_localize(wallet,
-			"Give this request to a manager, for the desk or for "
-			"`perch-wallet add-device`. It has no secret. The "
-			"whole "
-			"network can read the label."));
+		wallet_localize(
+			wallet, "Give this request to a manager, who confirms "
+				"it on the booking desk or with `perch-wallet "
+				"add-device`. The request contains no secret. "
+				"The whole network can read the label."));
 	device_print_fingerprint(wallet, &request.device);
 	puts(text);
 	return EXIT_GRANTED;
@@ -85,11 +85,11 @@ const struct command command_request_device = {
 	.name = "request-device",
 	.group = GROUP_KEYS,
 	.summary = "ask to join a company with this key",
-	.doc = "Print the request of this key to become a device of a company. "
-	       "It needs only the key and the genesis, and sends nothing. The "
-	       "request goes to standard output, and its QR code to standard "
-	       "error. A manager of the company confirms it with `add-device`, "
-	       "or on the desk.",
+	.doc = "Print a join request, which asks a company to add this key as "
+	       "a device. The command needs only the key and the genesis, and "
+	       "sends nothing. The request goes to standard output, and its QR "
+	       "code to standard error. A manager of the company confirms the "
+	       "request with `add-device`, or on the booking desk.",
 	.examples = "  perch-wallet request-device --company alice --label "
 		    "\"Dock 3\" \\\n"
 		    "      --key dock3.key --genesis genesis.zpl",

@@ -21,7 +21,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (port == NULL ||
 		perch_tx_reservation(tx, port, 0, 0, NULL, 0) != PERCH_OK)
 		wallet_refuse(wallet, "--port",
-			"name a port; `perch-wallet inquire` lists them");
+			"give a port; `perch-wallet inquire` lists them");
 	return EXIT_GRANTED;
 }
 

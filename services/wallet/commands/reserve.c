@@ -29,13 +29,13 @@ static const struct setting own[] = {
 		"need it)"},
 	{"alternate", "PLACE",
 		"PORT/PAD to move to if this pad is closed or taken by a "
-		"higher tier"},
+		"reservation of a higher tier"},
 	{"tier", "N",
 		"priority tier from 0 (default) to 7, as granted by the "
 		"authority; a higher tier displaces a lower tier",
 		"0"},
 	{"details", "TEXT",
-		"private text of up to 111 bytes, which only the keys of "
+		"private text of up to 111 bytes, which only the keys given as "
 		"--reader can decrypt"},
 	{"reader", "KEY...",
 		"public key that can decrypt --details; may be given up to 3 "
@@ -203,7 +203,7 @@ const struct command command_reserve = {
 	.group = GROUP_RESERVE,
 	.summary = "reserve a pad for a time window",
 	.doc = "Reserve a pad of a port for a time window. If the pad is "
-	       "taken, the answer lists the reservations in the way and the "
+	       "taken, the command lists the conflicting reservations and the "
 	       "next free slots.",
 	.examples = "  perch-wallet reserve --port haneda --pad A --from +10m "
 		    "--for 5m\n"

@@ -18,11 +18,13 @@ enum { SIGNING_MS = 4 * 60 * 1000 }; /* nodes accept a validity of 5 minutes */
 enum { STATUS_MS = 2000, POLL_MS = 10, SEQUENCE_BITS = 53 };
 
 static const struct setting own[] = {
-	{"name", "NODE", "name of the voter that stays", NULL, true},
+	{"name", "NODE", "name of the voter to keep", NULL, true},
 	{"request", "TCP",
-		"its address for clients, if it has moved or joined since this "
-		"wallet's last use"},
-	{"node-key", "KEY", "its public key, if it has joined since then"},
+		"that voter's address for clients, if the voter has moved or "
+		"joined since this wallet was last used"},
+	{"node-key", "KEY",
+		"that voter's public key, if the voter has joined since this "
+		"wallet was last used"},
 	{"yes", NULL,
 		"make the change (default: only show what would be lost)"},
 	{0},
@@ -40,8 +42,9 @@ static struct perch_node read_survivor(struct wallet *wallet)
 		node = wallet->network->nodes[index];
 	else if (!has_key || wallet_text(wallet, "request") == NULL)
 		wallet_refuse(wallet, name,
-			"this machine's files have no node of this name; if "
-			"the node is newer, give its --node-key and --request");
+			"this machine's files list no node with this name; if "
+			"the node joined later, give its --node-key and "
+			"--request");
 
 	snprintf(node.name, sizeof(node.name), "%s", name);
 	if (has_key)
@@ -79,14 +82,14 @@ static const char *unfit_text(
 {
 	if (status == NULL)
 		return N_("this node does not answer; start it, give its new "
-			  "address as --request, or name another voter");
+			  "address as --request, or choose another voter");
 	if (!is_voter)
 		return N_("this node is not a voter; give a voter as --name");
 	if (perch_status_number(status, "contradiction") != 0)
 		return N_("this node has stopped, because two blocks "
 			  "contradict each other; read its log first");
-	return N_("this node is recovering its lost data; name another voter, "
-		  "or restore a backup");
+	return N_("this node is recovering its lost data; choose another "
+		  "voter, or restore a backup");
 }
 
 /* Check that this node can go on as the only voter: it can vote, no other voter
@@ -137,15 +140,15 @@ static int check_reset(struct wallet *wallet, struct perch_chain_status *out)
 	if (votes >= network->signers_needed)
 		return wallet_print_error(wallet, EXIT_REFUSED, "not_ready",
 			wallet_localize(wallet,
-				"enough voters are up, so nothing is lost; "
-				"replace the others with set-node"));
+				"enough voters are up, so no reset is needed; "
+				"replace the other nodes with set-node"));
 
 	/* This wallet would never accept a reset below a change that it has. */
 	if (best == survivor && highest < network->changed)
 		return wallet_print_error(wallet, EXIT_REFUSED, "not_ready",
 			wallet_localize(wallet,
-				"this node has missed a change of the members; "
-				"to give that change up, stop all other nodes, "
+				"this node has missed a membership change; to "
+				"discard that change, stop all other nodes, "
 				"and move GENESIS.members aside"));
 	if (best == survivor)
 		return 0;
@@ -210,7 +213,8 @@ static bool list_lost(struct wallet *wallet, uint64_t height)
 	else if (!wallet->json)
 		printf(wallet_localize(wallet,
 			       "The evaluator has blocks up to %" PRIu64
-			       ". What changed in them:\n"),
+			       ". These blocks contain the following "
+			       "changes:\n"),
 			newest);
 
 	for (; transition != NULL; transition = history_next(wallet, &history))
@@ -233,14 +237,14 @@ static void print_plan(struct wallet *wallet, const char *name,
 	} else {
 		printf(wallet_localize(wallet,
 			       "%s has the ledger up to block %" PRIu64
-			       " of %s. What came later is lost.\n"),
+			       " of %s. All later blocks are lost.\n"),
 			name, status->height,
 			wallet_format_time(when, status->time));
 	}
 	if (!list_lost(wallet, status->height) && !wallet->json)
 		puts(wallet_localize(wallet,
-			"No evaluator says what changed later. Ask the "
-			"ports and the operators."));
+			"No evaluator returned the later changes. Ask the "
+			"ports and the operators what has changed."));
 }
 
 /* True if this wallet has verified that the node is the only voter. */
@@ -324,23 +328,25 @@ static int run_command(struct wallet *wallet)
 const struct command command_reset_nodes = {
 	.name = "reset-nodes",
 	.group = GROUP_AUTHORITY,
-	.summary = "continue with one voter if most are lost",
-	.doc = "Continue with a single voter after most voters have lost "
-	       "their disks for good. All other nodes are removed, and what "
-	       "became final after the last block of this voter is lost. "
-	       "Without --yes, this only shows what is lost; with "
-	       "--evaluator, it lists the reservations that have changed "
-	       "since.\n"
+	.summary = "continue with one voter after most voters are lost",
+	.doc = "Continue with a single voter after most voters have "
+	       "permanently lost their disks. All other nodes are removed, and "
+	       "everything that became final after this voter's last block is "
+	       "lost. Without --yes, the command only shows what would be "
+	       "lost; with --evaluator, it lists the reservations that have "
+	       "changed since.\n"
 	       "Afterwards, start new nodes, and add them with set-node. Copy "
 	       "the file GENESIS.members from this machine to all clients, "
-	       "which accept the change only with it. The authority must sign "
-	       "this; if several keys must, all within four minutes.",
+	       "which accept the change only with that file. The authority "
+	       "must sign this; if several keys are required, all of them must "
+	       "sign within four minutes.",
 	.examples = "  perch-wallet reset-nodes --name sky --config "
 		    "authority.conf\n"
 		    "  perch-wallet reset-nodes --name sky --yes --config "
 		    "authority.conf",
 	.settings = own,
-	.granted = N_("this node goes on alone; give the file GENESIS.members "
-		      "of this machine to all others"),
+	.granted =
+		N_("this node continues as the only voter; copy the file "
+		   "GENESIS.members from this machine to all other machines"),
 	.run = run_command,
 };

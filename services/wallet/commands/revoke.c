@@ -32,10 +32,10 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	 * away. */
 	if (is_seen && (seen.flags & PERCH_EMERGENCY) != 0)
 		fprintf(stderr,
-			wallet_localize(wallet,
-				"The emergency goes on. If its aircraft does "
-				"not come, "
-				"run: perch-wallet end-emergency %s\n"),
+			wallet_localize(
+				wallet, "The emergency is still in force. If "
+					"its aircraft is not coming, run: "
+					"perch-wallet end-emergency %s\n"),
 			wallet_with_settings(wallet, wallet->options.args[0]));
 
 	/* The stop must hold even if the contingent window is over already. */
@@ -53,21 +53,20 @@ const struct command command_revoke = {
 	.name = "revoke",
 	.group = GROUP_CONTROL,
 	.summary = "withdraw an unused clearance",
-	.doc = "Withdraw a clearance that was not used yet. Its lock stays "
-	       "until the port has reported what has happened, and an "
-	       "emergency goes on until `end-emergency`. For a landing whose "
-	       "aircraft has not arrived an hour after its window, end the "
-	       "reservation. ID is the id of the reservation. If the port's "
-	       "staff sign this, it stops the reservation's pad until they run "
-	       "`release-pad`; that needs an evaluator. If the authority signs "
-	       "it, the operator can ask again at once: only `close-pad` keeps "
-	       "the pad free.",
+	.doc = "Withdraw a clearance that has not been used yet. Its lock "
+	       "stays until the port has reported what has happened, and an "
+	       "emergency stays in force until `end-emergency`. If the "
+	       "aircraft has not arrived an hour after a landing's window, the "
+	       "command ends the reservation. ID is the id of the reservation. "
+	       "If the port's staff sign this, it stops the reservation's pad "
+	       "until they run `release-pad`; this case needs an evaluator. If "
+	       "the authority signs it, the operator can request a new "
+	       "clearance at once: only `close-pad` keeps the pad free.",
 	.words = "ID",
 	.examples = "  perch-wallet revoke 5f0c... --config authority.conf",
-	.granted =
-		N_("revoked; the operator may get a new clearance at once. "
-		   "To keep the pad free, the authority needs `close-pad`, and "
-		   "the port's staff `stop-pad`"),
+	.granted = N_("revoked; the operator may get a new clearance at once. "
+		      "To keep the pad free, the authority must run "
+		      "`close-pad`, or the port's staff `stop-pad`"),
 	.one_is_enough = true,
 	.write_tx = write_tx,
 };

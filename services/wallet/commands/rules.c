@@ -182,7 +182,7 @@ static int run_command(struct wallet *wallet)
 
 	if (port == NULL)
 		wallet_refuse(wallet, "PORT",
-			"name a port; `perch-wallet inquire` lists them");
+			"give a port; `perch-wallet inquire` lists them");
 
 	wallet_open(wallet, NEED_EVALUATOR);
 	wallet_await_evaluator(wallet);
@@ -194,10 +194,9 @@ const struct command command_rules = {
 	.group = GROUP_ASK,
 	.summary = "list a port's hours, rules and prices",
 	.doc = "List the opening hours, rules and prices of a port, with its "
-	       "local time, its holidays and "
-	       "the weather that it has reported last. Then print when it is "
-	       "open on the next seven days. `perch-wallet set-rule "
-	       "--help` explains the expressions.",
+	       "local time, its holidays and its latest weather report. Then "
+	       "print when the port is open during the next seven days. "
+	       "`perch-wallet set-rule --help` explains the expressions.",
 	.words = "[PORT]",
 	.settings = own,
 	.examples = "  perch-wallet rules haneda",

@@ -20,12 +20,13 @@ const struct command command_set_approvals = {
 	.summary = "set how many authority keys must approve a change",
 	.doc = "Set how many keys of the authority must sign each of its "
 	       "operations, including close-pad, cancel and register-aircraft. "
-	       "One stolen key then changes nothing. The first key runs the "
-	       "command, which is refused with the code approvals. "
-	       "`perch-wallet proposals` lists it, and the other keys agree "
-	       "within a day, with `perch-wallet approve` or the same command. "
-	       "A key can withdraw its approval until then. A port's "
-	       "controller still closes its pads alone.",
+	       "With two or more, a single stolen key cannot change anything. "
+	       "The first key runs the command, which is refused with the code "
+	       "approvals. `perch-wallet proposals` then lists the proposal, "
+	       "and the other keys must approve it within a day, with "
+	       "`perch-wallet approve` or the same command. A key can withdraw "
+	       "its approval until then. A port's controller still closes its "
+	       "pads alone.",
 	.examples = "  perch-wallet set-approvals --keys 2 --config "
 		    "authority.conf",
 	.settings = own,

@@ -43,8 +43,9 @@ static void announce(struct wallet *wallet, unsigned engine, uint64_t height)
 	wallet->granted = text;
 	if (height == 0) {
 		snprintf(text, sizeof(text),
-			wallet_localize(wallet, "no change is planned any "
-						"more; the engine %s goes on"),
+			wallet_localize(
+				wallet, "no change is planned any more; the "
+					"engine %s stays in use"),
 			engine_name(engine));
 		return;
 	}
@@ -103,15 +104,15 @@ const struct command command_set_engine = {
 	.summary = "switch to another consensus engine",
 	.doc = "Change the engine that makes the blocks, without a pause: "
 	       "raft, bft or etcd. Each node that can run the new engine "
-	       "reports that on the ledger by itself. If one of them has not "
-	       "done so by the last block of the present engine, or if a "
-	       "voter's weight is not 1 and the new engine is not bft, the "
-	       "change is dropped, and the ledger goes on with the present "
-	       "engine. `perch-observer --status` shows which engine makes the "
-	       "blocks. Give the present engine to cancel a planned change. "
-	       "The authority must sign this. If several keys must sign, the "
-	       "default height leaves them about ten minutes at the present "
-	       "rate of blocks.",
+	       "reports that on the ledger automatically. The change is "
+	       "dropped if any node has not reported this by the last block of "
+	       "the present engine, or if a voter's weight is not 1 and the "
+	       "new engine is not bft; the ledger then continues with the "
+	       "present engine. `perch-observer --status` shows which engine "
+	       "makes the blocks. Give the present engine to cancel a planned "
+	       "change. The authority must sign this. If several keys must "
+	       "sign, the default height leaves them about ten minutes at the "
+	       "present rate of blocks.",
 	.words = "ENGINE",
 	.examples = "  perch-wallet set-engine bft --config authority.conf",
 	.settings = own,

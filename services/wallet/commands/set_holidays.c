@@ -13,7 +13,8 @@ static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
 	{"add", "DATES",
 		"up to 64 holidays, like '2027-11-23 12-29..01-03'; a date "
-		"without a year is the next such day after the previous date"},
+		"without a year means its first occurrence after the previous "
+		"date"},
 	{"remove", "DATES",
 		"up to 64 dates to remove from the holidays, written as for "
 		"--add"},
@@ -75,11 +76,12 @@ const struct command command_set_holidays = {
 	.doc = "Add dates to the holidays of a port: `PH` in its opening "
 	       "hours, and `holiday` in its rules and prices. Existing "
 	       "holidays stay. Give all holidays of a year at once, at least "
-	       "30 days before it begins: in a year without any date, a "
-	       "request is refused if the answer depends on holidays. The "
-	       "port's controller or the authority must sign this. Each has a "
-	       "list of its own. The port's hours, rules and prices read both "
-	       "lists, while the authority's read only the authority's list.",
+	       "30 days before the year begins: in a year for which no holiday "
+	       "is set, a request is refused if its result depends on "
+	       "holidays. The port's controller or the authority must sign "
+	       "this. The port and the authority have separate lists. The "
+	       "port's hours, rules and prices use both lists, while those "
+	       "that the authority has set use only the authority's list.",
 	.examples = "  perch-wallet set-holidays --port haneda \\\n"
 		    "      --add '2027-01-01 01-11 02-11 02-23' --config "
 		    "haneda.conf\n"

@@ -16,50 +16,50 @@ static const struct setting own[] = {
 		"apply the hours only before this day or time (default: no "
 		"end)"},
 	{"when", "CONDITION",
-		"apply the hours only to requests for which this is true; "
-		"`set-rule --help` has the fields"},
+		"apply the hours only to requests for which this expression is "
+		"true; `set-rule --help` lists the fields"},
 	{"name", "NAME",
 		"name of these hours (default: hours, with a suffix derived "
 		"from --when if that is given)"},
 	{"text", "TEXT",
-		"message for a refused operator, up to 110 bytes (default "
-		"without --when: the hours)"},
+		"message shown to an operator whose request is refused, up to "
+		"110 bytes (default without --when: the hours)"},
 	{"text-ja", "TEXT",
 		"Japanese version of --text, up to 150 bytes (50 characters)"},
 	{"dry-run", NULL,
 		"send nothing; list the port's reservations that the hours "
 		"would have refused"},
 	{"remove", NULL,
-		"remove the hours, planned ones too; with --from or --until, "
-		"only for that time"},
+		"remove the hours, including planned hours; with --from or "
+		"--until, only for that period"},
 	{0},
 };
 
 static const char *notes(void)
 {
-	return "HOURS are written as OpenStreetMap's opening_hours, and mean "
-	       "the same. Days that are not named are closed. After `;`, a "
-	       "day's times replace the earlier ones; after `,`, they are "
-	       "added. `PH` is a date of set-holidays. `sunrise` and `sunset` "
-	       "need the port's location (set-port --at). The wallet also "
-	       "reads `daily`, `mon-fri` and `9:00-12:00 13:00-17:00`, and "
-	       "shows what it has made of them. run/docs/reference/hours.md "
-	       "has the "
-	       "details.\n\n";
+	return "HOURS has the syntax and meaning of OpenStreetMap's "
+	       "opening_hours. Days that are not listed are closed. After `;`, "
+	       "a day's times replace the earlier ones; after `,`, they are "
+	       "added. `PH` means the holidays set with set-holidays. "
+	       "`sunrise` and `sunset` need the port's location (set-port "
+	       "--at). The wallet also accepts `daily`, `mon-fri` and "
+	       "`9:00-12:00 13:00-17:00`, and shows how it has interpreted "
+	       "them. run/docs/reference/hours.md has the details.\n\n";
 }
 
 const struct command command_set_hours = {
 	.name = "set-hours",
 	.group = GROUP_CONTROL,
-	.summary = "give a port or a pad opening hours",
-	.doc = "Give a port, or one of its pads, opening hours. A window must "
-	       "lie wholly within them. Reservations that exist stay, and an "
-	       "emergency is never refused. The port's controller or the "
-	       "authority must sign this; if both set hours, both apply. New "
-	       "hours replace the signer's present hours from --from on, and "
-	       "the old hours apply again from --until on. First set the "
-	       "port's clock with set-local-time. `perch-wallet rules PORT` "
-	       "prints the coming week.",
+	.summary = "set the opening hours of a port or a pad",
+	.doc = "Set the opening hours of a port, or of one of its pads. A "
+	       "reservation's window must lie entirely within the hours. "
+	       "Existing reservations stay, and an emergency is never refused. "
+	       "The port's controller or the authority must sign this; if both "
+	       "set hours, both apply. New hours replace the signer's present "
+	       "hours from --from on, and the old hours apply again from "
+	       "--until on. First set the port's time zone with "
+	       "set-local-time. `perch-wallet rules PORT` prints the coming "
+	       "week.",
 	.examples = "  perch-wallet set-hours --port haneda \\\n"
 		    "      --open 'Mo-Fr 08:30-12:00,13:00-18:00; We "
 		    "08:30-12:00; PH off' \\\n"

@@ -43,10 +43,10 @@ const struct command command_set_limits = {
 	.group = GROUP_AUTHORITY,
 	.summary = "raise the network's capacity limits",
 	.doc = "Raise the number of live reservations, ports or operators that "
-	       "the network may have. The other limits stay, and none can be "
-	       "lowered again. No node needs a restart. `perch-wallet limits` "
-	       "shows the limits, and names each node that has too little "
-	       "memory for them. The authority must sign this.",
+	       "the network may have. The other limits stay, and no limit can "
+	       "be lowered again. No node needs a restart. `perch-wallet "
+	       "limits` shows the limits, and lists each node that has too "
+	       "little memory for them. The authority must sign this.",
 	.examples = "  perch-wallet set-limits --reservations 2000000 --config "
 		    "authority.conf",
 	.settings = own,

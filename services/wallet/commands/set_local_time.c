@@ -42,8 +42,9 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (zone.count > 0)
 		snprintf(granted + size, sizeof(granted) - (size_t)size,
 			wallet_localize(wallet,
-				", with its changes until %.10s; run this "
-				"again before then, and if the law changes"),
+				", including its clock changes until %.10s; "
+				"run this command again before that date, and "
+				"whenever the time zone's rules change"),
 			utc_format(last, zone.changes[zone.count - 1].at));
 
 	wallet->granted = granted;
@@ -56,11 +57,12 @@ const struct command command_set_local_time = {
 	.name = "set-local-time",
 	.group = GROUP_CONTROL,
 	.summary = "set the time zone of a port's rules",
-	.doc = "Set the local time that the rules and prices of a port use. "
-	       "Without it, they use UTC. The ledger keeps the offset and its "
-	       "next 16 changes: with summer time, that is 8 years. The port's "
-	       "controller or the authority must sign this; only the authority "
-	       "if it has set hours, a rule or a price there.",
+	.doc = "Set the local time that the rules and prices of a port use. By "
+	       "default, they use UTC. The ledger stores the UTC offset and "
+	       "its next 16 changes, which cover 8 years in a zone with "
+	       "daylight-saving time. The port's controller or the authority "
+	       "must sign this. If the authority has set hours, a rule or a "
+	       "price at the port, only the authority can sign it.",
 	.examples = "  perch-wallet set-local-time --port haneda --zone "
 		    "Asia/Tokyo \\\n"
 		    "      --config haneda.conf",

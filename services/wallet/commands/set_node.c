@@ -70,7 +70,8 @@ static void check_endpoints(
 			update->peer[0] != '\0'))
 		return;
 	wallet_refuse(wallet, "--request, --publish, --peer",
-		"give all three: a node of this network may be Byzantine");
+		"give all three addresses, because this network allows for "
+		"Byzantine nodes, which could report wrong addresses");
 }
 
 /* Exit if the ledger would lack an address of the node. Others could not reach
@@ -88,8 +89,9 @@ static void check_complete(
 		update->peer[0] == '\0' ? " --peer" : "");
 	if (missing[0] != '\0')
 		wallet_refuse(wallet, missing + 1,
-			"missing, and the ledger has no such address of this "
-			"node: give it, so that others can reach the node");
+			"missing, and the ledger has no such address for this "
+			"node; give the address, so that other programs can "
+			"reach the node");
 }
 
 static void write_change(const struct wallet *wallet, struct perch_tx *tx,
@@ -140,13 +142,12 @@ const struct command command_set_node = {
 	.name = "set-node",
 	.group = GROUP_AUTHORITY,
 	.summary = "add, change or remove a node",
-	.doc = "Add, change or remove a node. Add a new one as a learner "
-	       "first, with its three addresses. It can become a voter when it "
-	       "has copied the ledger. "
-	       "The change is not sent if it would stop the network. If nodes "
-	       "may be Byzantine (perch/max-faulty in the genesis), give all "
-	       "three addresses, also of a node that the ledger has. The "
-	       "authority must sign this.",
+	.doc = "Add, change or remove a node. Add a new node as a learner "
+	       "first, with its three addresses. The learner can become a "
+	       "voter when it has copied the ledger. The change is not sent if "
+	       "it would stop the network. If nodes may be Byzantine "
+	       "(perch/max-faulty in the genesis), give all three addresses, "
+	       "even for an existing node. The authority must sign this.",
 	.examples = "  perch-wallet set-node --name green_planet --node-key "
 		    "b1c4... --role voter \\\n"
 		    "      --request tcp://10.0.0.5:7001 --publish "

@@ -33,12 +33,13 @@ const struct command command_set_notice = {
 	.summary = "set the notice period for free cancellation",
 	.doc = "Set a port's notice period. An operator that cancels, moves or "
 	       "shortens a reservation pays for the part of its window that "
-	       "lies less than this far ahead, or in the past. The default is "
-	       "0. Existing reservations keep their old notice period. The "
-	       "port's controller or the authority must sign this.",
+	       "has already passed, or that falls within the notice period "
+	       "from the time of the change. The default is 0. Existing "
+	       "reservations keep their old notice period. The port's "
+	       "controller or the authority must sign this.",
 	.examples = "  perch-wallet set-notice --port haneda --notice 2h "
 		    "--config haneda.conf",
 	.settings = own,
-	.granted = N_("the notice is set"),
+	.granted = N_("the notice period is set"),
 	.write_tx = write_tx,
 };

@@ -20,8 +20,8 @@ static const struct setting own[] = {
 		"353258.6N1394647.4E"},
 	{"elevation", "METRES",
 		"height of the pad's surface above mean sea level, as a ground "
-		"station shows it for an aircraft that stands there; not above "
-		"the ground or the ellipsoid"},
+		"station shows it for an aircraft that stands there; do not "
+		"give the height above the ground or above the ellipsoid"},
 	{"remove", NULL, "remove the pad's position"},
 	{0},
 };
@@ -59,8 +59,9 @@ static void fit_port(struct wallet *wallet, struct perch_tx *tx,
 		const char *why = pad_position_check(at, &location);
 
 		fprintf(stderr,
-			wallet_localize(wallet, "That is %.0f m from the "
-						"location of %s, %.7f,%.7f.\n"),
+			wallet_localize(
+				wallet, "This position is %.0f m from the "
+					"location of %s, %.7f,%.7f.\n"),
 			pad_position_distance(at, &location), port,
 			location.latitude, location.longitude);
 		if (why != NULL)
@@ -96,9 +97,10 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		if (wallet_text(wallet, "at") != NULL ||
 			wallet_text(wallet, "elevation") != NULL)
 			wallet_refuse(wallet, "--remove",
-				"give either this, or --at and --elevation");
-		wallet->granted =
-			wallet_localize(wallet, "the pad has no position now");
+				"give either this option, or --at and "
+				"--elevation");
+		wallet->granted = wallet_localize(
+			wallet, "the pad's position is removed");
 	} else {
 		struct perch_pad_position at = read_position(wallet);
 
@@ -123,15 +125,16 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 const struct command command_set_pad = {
 	.name = "set-pad",
 	.group = GROUP_CONTROL,
-	.summary = "state a pad's position and elevation",
-	.doc = "State where a pad is. Pilots' wallets match their missions to "
-	       "pads by these positions, and the port's controller finds "
-	       "aircraft by them. A pad is within 400 m of its port's "
-	       "location; if the port has none, it gets this position. A pad "
-	       "cannot move while a clearance locks it. The port's key, a "
-	       "device with the role manage, or the authority must sign this; "
-	       "only the authority if another port is within 500 m of the pad, "
-	       "or within 900 m of a new location.",
+	.summary = "set a pad's position and elevation",
+	.doc = "Set the position of a pad. Pilots' wallets use these positions "
+	       "to match missions to pads, and the port's controller uses them "
+	       "to determine which pad an aircraft is on. A pad must be within "
+	       "400 m of its port's location; if the port has no location, "
+	       "this position becomes its location. A pad cannot be moved "
+	       "while a clearance locks it. The port's key, a device with the "
+	       "role manage, or the authority must sign this. Only the "
+	       "authority can sign it if another port is within 500 m of the "
+	       "pad, or within 900 m of the port's new location.",
 	.examples = "  perch-wallet set-pad --port haneda --pad A --at "
 		    "35.549612,139.779834 \\\n"
 		    "      --elevation 5 --config haneda.conf",

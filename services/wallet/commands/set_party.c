@@ -34,7 +34,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 			&wallet->options, "quota", 0, QUOTA_KEPT - 1);
 	else if (set == NULL)
 		wallet_refuse(wallet, "--quota --set",
-			"missing; give one of the two, or both");
+			"missing; give at least one of these options");
 
 	if (set != NULL && strcmp(set, "active") != 0 &&
 		strcmp(set, "suspended") != 0)
@@ -65,17 +65,17 @@ const struct command command_set_party = {
 	.name = "set-party",
 	.group = GROUP_AUTHORITY,
 	.summary = "set a party's quota, or suspend it",
-	.doc = "Set the quota of a party, and suspend or readmit it. While it "
-	       "is suspended, it can only report movements and land aircraft. "
-	       "In a closed network, an operator reads nothing once its "
-	       "aircraft are down. A suspended port keeps reading, and gets a "
-	       "rule that refuses all bookings, which "
-	       "needs an evaluator. From protocol version 3 on, a key of the "
-	       "authority can be suspended, and loses its seat. The authority "
-	       "must sign this.",
+	.doc = "Set the quota of a party, and suspend or readmit it. A "
+	       "suspended party can only report movements and land aircraft. "
+	       "In a closed network, a suspended operator loses read access "
+	       "once its aircraft have landed. A suspended port keeps read "
+	       "access, and gets a rule that refuses all bookings; adding this "
+	       "rule needs an evaluator. From protocol version 3 on, a key of "
+	       "the authority can be suspended; its approvals then no longer "
+	       "count. The authority must sign this.",
 	.examples = "  perch-wallet set-party --party b1c4... --set suspended "
 		    "\\\n      --config authority.conf",
 	.settings = own,
-	.granted = N_("the party is set"),
+	.granted = N_("the party is updated"),
 	.write_tx = write_tx,
 };

@@ -12,23 +12,24 @@ static const struct setting own[] = {
 		"its present group; A/A gives pad A a group of its own"},
 	{"at", "LAT,LON",
 		"latitude and longitude in degrees, like 35.5494,139.7798, for "
-		"maps and for daylight"},
+		"maps and for the times of sunrise and sunset"},
 	{"lead", "DURATION",
-		"lead time, like 10m: the least time between a booking and its "
-		"start"},
+		"lead time, like 10m: the minimum time between a booking and "
+		"its start"},
 	{"before", "DURATION",
 		"buffer, like 2m, during which a pad stays free before a "
 		"reservation"},
 	{"after", "DURATION",
 		"buffer, like 2m, during which a pad stays free after a "
 		"reservation"},
-	{"duration", "DURATION", "length of a reservation that names no end"},
+	{"duration", "DURATION",
+		"default length of a reservation that gives no end"},
 	{"hold", "DURATION",
 		"time to confirm a new reservation before it expires; 0s: no "
 		"need to confirm"},
 	{"no-show", "DURATION",
-		"how long a slot is kept from its start if no aircraft comes; "
-		"0s: to its end"},
+		"how long after its start a slot is kept if no aircraft comes; "
+		"0s: until its end"},
 	{0},
 };
 
@@ -63,12 +64,12 @@ const struct command command_set_port = {
 	.group = GROUP_AUTHORITY,
 	.summary = "change a port's location, times, pads and groups",
 	.doc = "Change a port. Settings that are not given stay as they are, "
-	       "and so do all reservations: a change is refused if two of them "
-	       "would conflict. Use close-pad to take a pad out of service. "
-	       "Restart the port's controller after you have added pads. The "
-	       "authority must sign this. The port's controller can sign it, "
-	       "too, if you give only --at, and if no rule of the authority "
-	       "depends on sunrise or sunset there.",
+	       "and so do all reservations: a change is refused if it would "
+	       "make two reservations conflict. Use close-pad to take a pad "
+	       "out of service. Restart the port's controller after you have "
+	       "added pads. The authority must sign this. The port's "
+	       "controller can sign it, too, if you give only --at, and if no "
+	       "rule of the authority depends on sunrise or sunset there.",
 	.examples = "  perch-wallet set-port --name naha --pads C/north "
 		    "--after 2m \\\n"
 		    "      --config authority.conf\n"

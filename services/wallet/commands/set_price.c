@@ -12,7 +12,7 @@
 static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
 	{"name", "NAME",
-		"name of the price; from --from to --until, it replaces a "
+		"name of the price; between --from and --until, it replaces a "
 		"price with the same name and pad",
 		NULL, true},
 	{"price", "FORMULA",
@@ -28,8 +28,8 @@ static const struct setting own[] = {
 		"2027-01-01 (default: at once)"},
 	{"until", "DAY", "stop applying at this day or time (default: no end)"},
 	{"remove", NULL,
-		"remove the price of this name and pad, planned ones too; with "
-		"--from or --until, only for that time"},
+		"remove the price with this name and pad, including planned "
+		"prices; with --from or --until, only for that period"},
 	{0},
 };
 
@@ -45,7 +45,7 @@ static int run_command(struct wallet *wallet)
 	if (options_flag(&wallet->options, "remove") ==
 		(change.expression != NULL))
 		wallet_refuse(wallet, "--price --remove",
-			NC_("options", "give one of the two"));
+			NC_("options", "give only one of these two options"));
 
 	int code = policy_prepare(
 		wallet, &change, "--price", NEED_NODES | NEED_KEY);
@@ -83,13 +83,14 @@ const struct command command_set_price = {
 	       "a time. A reservation costs the sum of the prices that apply "
 	       "at its start; a negative price is a discount. A take-off and "
 	       "its landing are two reservations. The receipt records the sum, "
-	       "and `perch-wallet statement` adds up a month. The ledger moves "
-	       "no money.\n\nAn older price with the same name and pad applies "
-	       "until --from, and again after --until; a planned price stays. "
-	       "To end a price, set it again with --until. Existing "
-	       "reservations keep their price until they are amended. An "
-	       "extension or a go-around adds the difference. The port's "
-	       "controller or the authority must sign this.",
+	       "and `perch-wallet statement` adds up a month's charges. The "
+	       "ledger moves no money.\n\n"
+	       "An older price with the same name and pad applies until "
+	       "--from, and again after --until; a price that is planned for "
+	       "later is kept. To end a price, set it again with --until. "
+	       "Existing reservations keep their price until they are amended. "
+	       "An extension or a go-around adds the difference in price. The "
+	       "port's controller or the authority must sign this.",
 	.examples = "  perch-wallet set-price --port haneda --name base "
 		    "--currency JPY \\\n"
 		    "      --price '300 + 20 * length' --config haneda.conf\n"

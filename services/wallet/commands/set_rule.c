@@ -8,12 +8,15 @@
 static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
 	{"name", "NAME",
-		"name of the rule; from --from to --until, it replaces a rule "
-		"with the same name and pad (default with --open: as for "
+		"name of the rule; between --from and --until, it replaces a "
+		"rule with the same name and pad (default with --open: as for "
 		"set-hours)"},
-	{"when", "CONDITION", "refuse a request if this is true; see below"},
+	{"when", "CONDITION",
+		"refuse a request if this expression is true; see below"},
 	{"open", "HOURS", "set opening hours, as `set-hours` does"},
-	{"text", "TEXT", "message for a refused operator, up to 110 bytes"},
+	{"text", "TEXT",
+		"message shown to an operator whose request is refused, up to "
+		"110 bytes"},
 	{"text-ja", "TEXT",
 		"Japanese version of --text, up to 150 bytes (50 characters)"},
 	{"pad", "NAME", "apply the rule to this pad only"},
@@ -25,8 +28,8 @@ static const struct setting own[] = {
 		"send nothing; list the port's reservations that the rule "
 		"would have refused"},
 	{"remove", NULL,
-		"remove the rule of this name and pad, planned ones too; with "
-		"--from or --until, only for that time"},
+		"remove the rule with this name and pad, including planned "
+		"rules; with --from or --until, only for that period"},
 	{0},
 };
 
@@ -48,8 +51,8 @@ static void check_settings(const struct wallet *wallet,
 			wallet, "--name", "give the rule's name, like curfew");
 	if (!removes && text == NULL)
 		wallet_refuse(wallet, "--text",
-			"missing; give a sentence that tells a refused "
-			"operator why");
+			"missing; give a sentence that explains the refusal to "
+			"the operator");
 }
 
 /* If no rule has the name, it may be that of hours, which `--open` has set. */
@@ -108,17 +111,18 @@ const struct command command_set_rule = {
 	.name = "set-rule",
 	.group = GROUP_CONTROL,
 	.summary = "give a port a rule, such as a curfew",
-	.doc = "Give a port a rule of its own: daylight only, a curfew, a "
-	       "limit of movements, of mass or of wind. A port has up to 8 "
-	       "rules at a time. An older rule with the same name and pad "
-	       "applies until --from, and again after --until; a planned rule "
-	       "stays. A rule says when to REFUSE. It applies to new, amended "
-	       "and extended reservations, and to go-arounds. A rule that "
-	       "reads the weather applies to clearances instead. Reservations "
-	       "that exist stay, and an emergency is never refused. The port's "
-	       "controller or the authority must sign this. First set the "
-	       "port's clock with set-local-time. `perch-wallet rules PORT` "
-	       "lists the rules.",
+	.doc = "Give a port a rule of its own: daylight only, a curfew, or a "
+	       "limit on movements, mass or wind. A port has up to 8 rules at "
+	       "a time. An older rule with the same name and pad applies until "
+	       "--from, and again after --until; a rule that is planned for "
+	       "later is kept. A rule's condition defines when to REFUSE a "
+	       "request. A rule applies to new, amended and extended "
+	       "reservations, and to go-arounds. A rule that depends on the "
+	       "weather applies to clearances instead. Existing reservations "
+	       "stay, and an emergency is never refused. The port's controller "
+	       "or the authority must sign this. First set the port's time "
+	       "zone with set-local-time. `perch-wallet rules PORT` lists the "
+	       "rules.",
 	.examples = "  perch-wallet set-rule --port haneda --name daylight \\\n"
 		    "      --when 'not daylight and tier < 3' --text 'No "
 		    "flights at night' \\\n"

@@ -36,13 +36,14 @@ const struct command command_set_time = {
 		   "ahead",
 	.doc = "Set the ledger's time back. If the clocks of most nodes were "
 	       "ahead, even for seconds, the ledger's time is ahead, too, and "
-	       "it refuses everything as expired until that time has come. "
-	       "Correct the nodes' clocks first, and then run this command. No "
-	       "reservation is lost. The correction is possible while the "
-	       "ledger has worked for less than five minutes with the wrong "
-	       "time. The ledger works as usual again within five minutes. The "
-	       "authority must sign this; if several keys must sign, all "
-	       "within these five minutes.",
+	       "the ledger refuses every transaction as expired until the real "
+	       "time catches up. Correct the nodes' clocks first, and then run "
+	       "this command. No reservation is lost. The correction is "
+	       "possible only while the ledger has run for less than five "
+	       "minutes with the wrong time. The ledger works as usual again "
+	       "within five minutes. The authority must sign this; if several "
+	       "keys must sign, all of them must do so within these five "
+	       "minutes.",
 	.examples = "  perch-wallet set-time --config authority.conf",
 	.settings = own,
 	.granted = N_("the ledger's time is being corrected; it works as usual "

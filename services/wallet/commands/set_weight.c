@@ -44,12 +44,12 @@ const struct command command_set_weight = {
 	.group = GROUP_AUTHORITY,
 	.summary = "set the voting weight of a node",
 	.doc = "Set the voting weight of the node named NODE. WEIGHT is 0 to "
-	       "1000000; a new voter has 1. Only the engine bft counts votes "
-	       "by weight. A voter that signs two blocks in one round loses "
-	       "its weight for good: replace it by a node with a new key. "
-	       "`perch-observer --status` shows the weights. The change is not "
-	       "sent if it would stop the network. The authority must sign "
-	       "this.",
+	       "1000000; a new voter has the weight 1. Only the engine bft "
+	       "counts votes by weight. A voter that signs two blocks in one "
+	       "round permanently loses its weight: replace it with a node "
+	       "with a new key. `perch-observer --status` shows the weights. "
+	       "The change is not sent if it would stop the network. The "
+	       "authority must sign this.",
 	.words = "NODE WEIGHT",
 	.examples = "  perch-wallet set-weight green_planet 3 --config "
 		    "authority.conf",

@@ -53,11 +53,11 @@ const struct command command_sign_in = {
 	.name = "sign-in",
 	.group = GROUP_KEYS,
 	.summary = "sign in to perch-web, to get a token for its API",
-	.doc = "Sign a challenge of the perch-web at URL, and print the proof. "
-	       "Within 2 minutes, that server gives a token for it, with which "
-	       "a script reads the API of a closed network for an hour. The "
-	       "proof signs no transaction, and a server with another name "
-	       "rejects it.",
+	.doc = "Sign a challenge from the perch-web server at URL, and print "
+	       "the proof. Send the proof to that server within 2 minutes to "
+	       "get a token, with which a script can read the API of a closed "
+	       "network for an hour. The proof does not authorise any "
+	       "transaction, and a server with another host name rejects it.",
 	.words = "URL CHALLENGE",
 	.examples =
 		"  url=https://perch.example.com\n"

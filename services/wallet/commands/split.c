@@ -12,9 +12,10 @@ const struct command command_split = {
 	.name = "split",
 	.group = GROUP_RESERVE,
 	.summary = "split a flight into two separate reservations",
-	.doc = "Undo `join` or `pair` before the take-off is cleared. Then you "
-	       "can cancel one half, and join the other with a new one. Give "
-	       "the id of either half.",
+	.doc = "Undo `join` or `pair` before the take-off is cleared. You can "
+	       "then cancel the take-off or the landing, and join the "
+	       "remaining reservation with a new one. Give the id of either "
+	       "reservation.",
 	.words = "ID",
 	.examples = "  perch-wallet split 5f0c...",
 	.granted = N_("split"),

@@ -266,9 +266,9 @@ static int print_statement(
 		return code;
 	return wallet_print_error(run->wallet, EXIT_UNKNOWN, "unknown_lines",
 		wallet_localize(run->wallet,
-			"the sums lack the lines that are "
-			"`unknown`, because the evaluator has not "
-			"seen their end; its log says why"));
+			"the sums exclude the lines marked `unknown`, because "
+			"the evaluator has no record of how they ended; see "
+			"the evaluator's log for the cause"));
 }
 
 static int run_command(struct wallet *wallet)
@@ -288,7 +288,7 @@ static int run_command(struct wallet *wallet)
 		wallet_refuse(wallet,
 			run.csv && wallet->json ? "--csv --json"
 						: "--port --wallet",
-			"give one of the two");
+			"give only one of these two options");
 
 	wallet_open(wallet, NEED_EVALUATOR | (is_own ? NEED_KEY : 0u));
 	wallet_await_evaluator(wallet);
@@ -304,19 +304,18 @@ const struct command command_statement = {
 	.name = "statement",
 	.group = GROUP_ASK,
 	.summary = "list and add up the charges of a month",
-	.doc = "List what a month's reservations cost, and add that up: for an "
-	       "operator, or at a port. "
-	       "A line is a time for which a pad was blocked: a window, its "
-	       "extension or an overstay, also "
-	       "after a go-around and at the alternate. It is `open` until the "
-	       "window is over, then `due`, "
-	       "or `void` if it costs nothing. A line that the ledger cannot "
-	       "judge is `disputed`, with its evidence and its own sum. "
-	       "Times are those of the port's "
-	       "clock. Each line ends with the "
-	       "transaction in which the operator has agreed to its price; "
-	       "`perch-wallet status ID --wallet SIGNER` proves it. --json and "
-	       "--csv name the signer: the operator, or its device.",
+	.doc = "List and add up the charges for a month's reservations, for an "
+	       "operator or for a port. Each line is a period in which a pad "
+	       "was blocked: a window, its extension or an overstay, including "
+	       "those after a go-around and at the alternate. A line is `open` "
+	       "until the window is over, and then `due`, or `void` if it "
+	       "costs nothing. If the ledger cannot determine whether a charge "
+	       "is due, the line is `disputed`; it is shown with its evidence, "
+	       "and added up separately. Times are in the port's local time. "
+	       "Each line ends with the transaction in which the operator "
+	       "agreed to the price; `perch-wallet status ID --wallet SIGNER` "
+	       "verifies that transaction. With --json and --csv, the output "
+	       "includes the signer: the operator, or its device.",
 	.examples =
 		"  perch-wallet statement --month 2027-01 --config alice.conf\n"
 		"  perch-wallet statement --month 2027-01 --port haneda --csv "

@@ -20,8 +20,9 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if ((departure.flags & PERCH_UNREPORTED) == 0 ||
 		departure.state == PERCH_CLEARED)
 		wallet_refuse(wallet, wallet->options.args[0],
-			"expected a take-off whose clearance is over and "
-			"unreported; `revoke` ends a clearance");
+			"expected a take-off whose clearance has ended without "
+			"a report from the port; to end a clearance, use "
+			"`revoke`");
 
 	code = lock_read(wallet, &lock, departure.port, departure.pad);
 	if (code != EXIT_GRANTED)
@@ -43,12 +44,12 @@ const struct command command_stayed = {
 	.group = GROUP_CONTROL,
 	.summary = "report that an aircraft did not take off",
 	.doc = "Report that an aircraft is still on its pad after the "
-	       "clearance for its take-off is over. This ends the take-off's "
-	       "lock, and its flight can be cancelled and displaced again. "
-	       "perch-controller does this by itself. Use this command if the "
-	       "pad's sensor is broken, and only while you see the aircraft "
-	       "there, and know that it will not start. ID is the id of the "
-	       "take-off. The port's controller must sign this.",
+	       "clearance for its take-off has ended. This releases the "
+	       "take-off's lock, and the flight can be cancelled and displaced "
+	       "again. perch-controller sends this report automatically. Use "
+	       "this command if the pad's sensor is broken, and only while you "
+	       "see the aircraft there, and know that it will not start. ID is "
+	       "the id of the take-off. The port's controller must sign this.",
 	.words = "ID",
 	.examples = "  perch-wallet stayed 5f0c... --config haneda.conf",
 	.granted = N_("reported"),

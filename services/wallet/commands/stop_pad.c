@@ -16,7 +16,7 @@ enum { REASON_BYTES_MAX = 64 };
 static const struct setting own[] = {
 	SETTINGS_PADS,
 	{"reason", "TEXT",
-		"why the pad is stopped, which anybody can read; cut after 64 "
+		"reason for the stop, which anybody can read; truncated to 64 "
 		"bytes (default: " DEFAULT_REASON ")"},
 	{0},
 };
@@ -52,20 +52,21 @@ const struct command command_stop_pad = {
 	.group = GROUP_CONTROL,
 	.summary = "stop all movements on a pad, until release-pad",
 	.doc = "Stop a pad, for example because a person is on it. The stop "
-	       "withdraws the pad's clearance, and the port gives no order "
-	       "there, even in an emergency. No reservation ends. The stop "
-	       "belongs to your key, and lasts until you run `release-pad`: so "
-	       "each person at the pad sends a stop of their own. The port's "
-	       "key or any of its devices can sign this, also while the port "
-	       "is suspended. It needs no evaluator. A controller that is cut "
-	       "off from the network does not obey. An aircraft may not obey "
-	       "its pad, so call its pilot, too.",
+	       "withdraws the pad's clearance, and the port orders no take-off "
+	       "or landing there, even in an emergency. No reservation ends. "
+	       "The stop belongs to your key, and lasts until you run "
+	       "`release-pad`, so each person at the pad must send a stop of "
+	       "their own. The port's key or any of its devices can sign this, "
+	       "even while the port is suspended. The command needs no "
+	       "evaluator. A controller that is cut off from the network does "
+	       "not receive the stop, and does not obey it. An aircraft may "
+	       "ignore the pad's signal, so call its pilot, too.",
 	.examples = "  perch-wallet stop-pad --port haneda --pad A --config "
 		    "haneda.conf",
 	.settings = own,
 	.granted = N_("the stop is on the ledger; it lasts until `perch-wallet "
 		      "release-pad`\n"
-		      "  Watch the pad: a controller that is cut off does not "
-		      "obey."),
+		      "  Watch the pad: a controller that is cut off from the "
+		      "network does not obey the stop."),
 	.write_tx = write_tx,
 };

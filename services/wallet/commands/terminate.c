@@ -24,14 +24,14 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 const struct command command_terminate = {
 	.name = "terminate",
 	.group = GROUP_AUTHORITY,
-	.summary = "end a lost flight, or a suspended party's slot",
+	.summary = "end a lost flight, or a suspended operator's reservation",
 	.doc = "End a reservation that `cancel` and `revoke` cannot end: any "
-	       "reservation of a suspended operator, or that of a lost "
-	       "aircraft that counts as in the air. The other half of its pair "
-	       "ends, too. Make sure first that no aircraft is on its way: it "
-	       "would have no landing place. A pad with the aircraft on it "
-	       "stays blocked until it is measured empty. ID is the id of the "
-	       "reservation. The authority must sign this.",
+	       "reservation of a suspended operator, or the reservation of a "
+	       "lost aircraft that the ledger records as in the air. The other "
+	       "half of the flight ends, too. Make sure first that no aircraft "
+	       "is on its way: it would have no landing place. If the aircraft "
+	       "is on a pad, the pad stays blocked until it is measured empty. "
+	       "ID is the id of the reservation. The authority must sign this.",
 	.words = "ID",
 	.examples = "  perch-wallet terminate 5f0c... --reason \"lost at sea\" "
 		    "\\\n"

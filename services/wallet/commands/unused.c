@@ -8,7 +8,7 @@
 
 static const struct setting own[] = {
 	{"number", "N",
-		"end only the lock with this number; needs no evaluator "
+		"release only the lock with this number; needs no evaluator "
 		"(default: the pad's present lock)"},
 	{0},
 };
@@ -24,9 +24,9 @@ static int read_lock(struct wallet *wallet, struct perch_lock *out,
 		return code;
 
 	if (out->number == 0)
-		return wallet_print_not_found(wallet,
-			"this pad has no lock; `perch-wallet inquire PORT` "
-			"shows the locks of its neighbours");
+		return wallet_print_not_found(
+			wallet, "this pad has no lock; `perch-wallet inquire "
+				"PORT` shows the locks of the other pads");
 	wallet->granted = out->movement == PERCH_ARRIVAL
 				  ? NULL
 				  : wallet_localize(wallet,
@@ -67,12 +67,13 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 const struct command command_unused = {
 	.name = "unused",
 	.group = GROUP_CONTROL,
-	.summary = "end a pad's lock after its clearance",
-	.doc = "End the lock of a pad whose clearance is over, so that other "
-	       "aircraft can be cleared in its pad group. perch-controller "
-	       "does this by itself. Use this command if the controller is "
-	       "dead or the pad's sensor is silent. You vouch that the lock's "
-	       "aircraft is not approaching or leaving the pad, and can no "
+	.summary = "release the lock of a clearance that expired unused",
+	.doc = "Release the lock of a pad whose clearance has ended, so that "
+	       "other aircraft can be cleared in its pad group. "
+	       "perch-controller does this automatically. Use this command if "
+	       "the controller is down or the pad's sensor sends no data. By "
+	       "running it, you confirm that the aircraft for which the pad is "
+	       "locked is not approaching or leaving the pad, and can no "
 	       "longer do so with that clearance: look at the pad and its "
 	       "approach, and call the pilot. If the aircraft stands on the "
 	       "pad, use `landed` or `stayed` instead. `inquire PORT` shows "

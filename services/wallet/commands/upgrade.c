@@ -19,12 +19,13 @@ enum { STATUS_MS = 2000, RETRY_MS = 300 };
 
 static const struct setting own[] = {
 	{"protocol-version", "VERSION",
-		"new protocol version; 0: cancel a planned one", NULL, true},
+		"new protocol version; 0: cancel a planned upgrade", NULL,
+		true},
 	{"height", "N",
 		"earliest block with the new version (default: 10 blocks from "
 		"now)"},
 	{"force", NULL,
-		"plan the version even if an aircraft may be in the air"},
+		"plan the upgrade even if an aircraft may be in the air"},
 	{0},
 };
 
@@ -159,8 +160,8 @@ static int check_evaluators(struct wallet *wallet, uint64_t version)
 	if (!has_evaluator)
 		fprintf(stderr, "%s: %s\n", wallet->program,
 			wallet_localize(wallet,
-				"no evaluator is checked, because neither "
-				"--evaluator nor the nodes name one"));
+				"no evaluator was checked, because --evaluator "
+				"is not set and the nodes list no evaluator"));
 
 	list_unready(wallet, reason, sizeof(reason), version);
 	size_t used = strlen(reason);
@@ -168,10 +169,9 @@ static int check_evaluators(struct wallet *wallet, uint64_t version)
 		return EXIT_GRANTED;
 	snprintf(reason + used, sizeof(reason) - used, "%s",
 		wallet_localize(wallet,
-			"a port with only such evaluators would clear no "
-			"landing. Upgrade and start each evaluator, or leave "
-			"it "
-			"out of --evaluator if no port needs it"));
+			"a port that uses only these evaluators could not "
+			"clear any landing. Upgrade and start each of them, or "
+			"leave it out of --evaluator if no port needs it"));
 	return wallet_print_error(wallet, EXIT_REFUSED, "not_ready", reason);
 }
 
@@ -196,19 +196,18 @@ static int check_delays(struct wallet *wallet, uint64_t version)
 	if (version >= 4 && is_reported(wallet, "protocol_close_pads"))
 		return wallet_print_error(wallet, EXIT_REFUSED, "not_ready",
 			wallet_localize(wallet,
-				"two pads of different ports are less than "
-				"10 m apart, so the new version cannot begin. "
-				"Move one with set-pad, or give --force to "
-				"plan the version anyway; each node then logs "
-				"the two pads"));
+				"two pads of different ports are less than 10 "
+				"m apart, so the new version cannot begin. "
+				"Move one of the pads with set-pad, or give "
+				"--force to plan the upgrade anyway; each node "
+				"then logs the two pads"));
 	if (is_reported(wallet, "protocol_flights"))
 		return wallet_print_error(wallet, EXIT_REFUSED, "not_ready",
 			wallet_localize(wallet,
-				"an aircraft may be in the air, so the "
-				"new version cannot begin. Give "
-				"--force to plan the version anyway; "
-				"each node then logs the flights that "
-				"it waits for"));
+				"an aircraft may be in the air, so the new "
+				"version cannot begin. Give --force to plan "
+				"the upgrade anyway; each node then logs the "
+				"flights that it waits for"));
 	return wallet_check_signal(wallet);
 }
 
@@ -257,10 +256,11 @@ static int submit(struct wallet *wallet, struct perch_tx *tx)
 		return wallet_finish(wallet, tx, &result);
 
 	int code = wallet_print_error(wallet, EXIT_REFUSED, "not_planned",
-		wallet_localize(wallet,
-			"nothing was cancelled: no version is planned, so it "
-			"may be in force already. Check protocol_version in "
-			"`perch-observer --status --json`"));
+		wallet_localize(
+			wallet, "nothing was cancelled: no upgrade is planned, "
+				"so the new version may already be in force. "
+				"Check protocol_version in `perch-observer "
+				"--status --json`"));
 	return wallet_close(wallet, code);
 }
 
@@ -268,20 +268,18 @@ const struct command command_upgrade = {
 	.name = "upgrade",
 	.group = GROUP_AUTHORITY,
 	.summary = "switch to a later protocol version",
-	.doc = "Switch the ledger to a later protocol version. First "
-	       "upgrade all nodes and evaluators. The "
-	       "change is refused while a node or an evaluator "
-	       "is down or too old. "
-	       "It is also refused while an aircraft may be in the air. "
-	       "With --force, it is planned, and waits for the aircraft. "
-	       "Upgrade the controllers and the other clients afterwards. "
-	       "No program can go back to an older release afterwards. "
+	.doc = "Switch the ledger to a later protocol version. First upgrade "
+	       "all nodes and evaluators. The change is refused while a node "
+	       "or an evaluator is down or too old. It is also refused while "
+	       "an aircraft may be in the air. With --force, the change is "
+	       "planned anyway, and waits until no aircraft is in the air. "
+	       "Upgrade the controllers and the other clients afterwards. No "
+	       "program can go back to an older release afterwards. "
 	       "`perch-observer --status --json` shows the current version "
-	       "(protocol_version), and the one that each node supports "
-	       "(protocol_supported). "
-	       "The authority must sign this. If several keys must sign, the "
-	       "default height leaves them about ten minutes at the present "
-	       "rate of blocks.",
+	       "(protocol_version), and the version that each node supports "
+	       "(protocol_supported). The authority must sign this. If several "
+	       "keys must sign, the default height leaves them about ten "
+	       "minutes at the present rate of blocks.",
 	.examples = "  perch-wallet upgrade --protocol-version 4 "
 		    "--config authority.conf",
 	.settings = own,

@@ -20,7 +20,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	/* A pad from a config file is not one that somebody has looked at. */
 	if (has_id == options_was_given(&wallet->options, "pad"))
 		wallet_refuse(wallet, "ID --port --pad",
-			"name either a reservation, or a port and a pad");
+			"give either a reservation, or a port and a pad");
 
 	if (has_id) {
 		int code = lookup_stay(wallet, wallet->options.args[0], &stay);
@@ -40,11 +40,11 @@ const struct command command_vacated = {
 	.group = GROUP_CONTROL,
 	.summary = "report that a pad is empty",
 	.doc = "Report that a pad is empty. This ends the reservations of all "
-	       "aircraft on it, also an overstay, and unblocks the pad. "
-	       "perch-controller does this by itself. Use this command if an "
-	       "aircraft was carried away, and only while you "
+	       "aircraft on it, including an overstay, and unblocks the pad. "
+	       "perch-controller sends this report automatically. Use this "
+	       "command if an aircraft was carried away, and only while you "
 	       "see the empty pad. The port still clears no landing while a "
-	       "sensor sees something there. ID is the id of the aircraft's "
+	       "sensor detects something there. ID is the id of the aircraft's "
 	       "landing. The port's controller must sign this.",
 	.words = "[ID]",
 	.examples = "  perch-wallet vacated 5f0c... --config haneda.conf\n"

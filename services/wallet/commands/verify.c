@@ -15,7 +15,7 @@ enum { INPUT_MAX = 3 * PERCH_CLEARANCE_BYTES_MAX };
 
 static const struct setting own[] = {
 	{"at", "TIME",
-		"check whether it is valid at this time: +10m or "
+		"check whether the clearance is valid at this time: +10m or "
 		"2026-01-31T08:30:00Z (default: now)"},
 	{"port", "NAME", "refuse a clearance for another port"},
 	{"pad", "NAME", "refuse a clearance for another pad"},
@@ -24,8 +24,8 @@ static const struct setting own[] = {
 		"refuse a clearance for another movement: departure or "
 		"arrival"},
 	{"reservation", NULL,
-		"accept a reservation without a clearance, too; it permits no "
-		"movement"},
+		"also accept a reservation that has no clearance; the result "
+		"permits no take-off or landing"},
 	{0},
 };
 
@@ -99,11 +99,11 @@ const struct command command_verify = {
 	.name = "verify",
 	.group = GROUP_FLY,
 	.summary = "verify a saved clearance without a network",
-	.doc = "Verify a clearance without a network. FILE is a file from "
-	       "`perch-wallet clearance`, or the text that a QR reader or a "
-	       "phone returns for its code. If FILE is -, read standard input. "
-	       "The clearance is valid if enough nodes have signed its block, "
-	       "and the present time (or --at) is within its validity. An "
+	.doc = "Verify a clearance offline. FILE is a file from `perch-wallet "
+	       "clearance`, or the text that a QR reader or a phone returns "
+	       "for its code. If FILE is -, read standard input. The clearance "
+	       "is valid if enough nodes have signed its block, and the "
+	       "present time (or --at) is within its validity period. An "
 	       "offline check cannot detect that a clearance was revoked.",
 	.words = "FILE",
 	.examples =

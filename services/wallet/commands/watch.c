@@ -265,9 +265,10 @@ const struct command command_watch = {
 	.summary = "print the operations of new final blocks",
 	.doc = "Print every operation of each new final block. Blocks are "
 	       "verified, and none is left out. With --json, each block ends "
-	       "with a line that has its height and hash. With --wait ordered, "
-	       "also print this wallet's transactions before they are final: "
-	       "as ordered, and again as reverted if their block is reverted.",
+	       "with a line that contains its height and hash. With --wait "
+	       "ordered, also print this wallet's transactions before they are "
+	       "final: as ordered, and again as reverted if their block is "
+	       "reverted.",
 	.examples = "  perch-wallet watch\n"
 		    "  perch-wallet watch --height 1 --json\n"
 		    "  perch-wallet watch --wait ordered",

@@ -17,9 +17,9 @@ const struct command command_withdraw = {
 	.summary = "take back your approval of a proposed change",
 	.doc = "Take back your key's approval of a change that waits for more "
 	       "keys of the authority (see set-approvals), for example after a "
-	       "typo. `perch-wallet proposals` shows its HASH. Your key alone "
-	       "is enough. The approvals of other keys stay; the proposal ends "
-	       "with the last one.",
+	       "typo. `perch-wallet proposals` shows the HASH of the proposal. "
+	       "Your key alone is enough. The approvals of other keys stay; "
+	       "the proposal is deleted when its last approval is withdrawn.",
 	.words = "HASH",
 	.examples = "  perch-wallet withdraw 7d1e... --config authority.conf",
 	.granted = N_("your approval is withdrawn"),

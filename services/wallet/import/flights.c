@@ -83,9 +83,9 @@ static void check_quota(struct flight_import *self)
 		return;
 	(void)flights_select_row(self, need.flight);
 	sheet_mistake(&self->import.sheet, SHEET_NO_COLUMN,
-		N_("your quota of %lld pad-hours ends at this row, and "
-		   "the whole file needs a quota of %lld; the "
-		   "authority raises it with `set-party --quota`"),
+		N_("your quota of %lld pad-hours is used up at this row, and "
+		   "the whole file needs a quota of %lld; the authority can "
+		   "raise it with `set-party --quota`"),
 		need.quota, need.needed);
 }
 
@@ -128,9 +128,10 @@ static void print_quotes(const struct flight_import *self, size_t flight)
 	fflush(stdout);
 	if (is_held)
 		import_warn(&self->import,
-			wallet_localize(wallet,
-				"a port only holds this flight; `confirm` it "
-				"after the import, or it expires"));
+			wallet_localize(
+				wallet, "this flight gets only a provisional "
+					"reservation; `confirm` it after the "
+					"import, or it expires"));
 }
 
 static void print_planned(
@@ -204,9 +205,9 @@ static void print_totals(const struct flight_import *self)
 			wallet_json_print(&json);
 		if (is_read && sum->more != planning->cost.sums[i].more)
 			fprintf(out,
-				wallet_localize(wallet,
-					"Price of all new flights and "
-					"their stops: %llu %s\n"),
+				wallet_localize(
+					wallet, "Price of all new flights and "
+						"their turnarounds: %llu %s\n"),
 				(unsigned long long)sum->more, sum->currency);
 	}
 

@@ -140,9 +140,8 @@ void import_require(struct import *self, bool is_answered)
 		wallet_print_error(self->wallet, EXIT_UNKNOWN, "interrupted",
 			wallet_localize(self->wallet,
 				"the import was interrupted, or the nodes and "
-				"the evaluator "
-				"gave no current answer; run it again to "
-				"continue"))));
+				"the evaluator returned no up-to-date "
+				"response; run it again to continue"))));
 }
 
 /* ---- transactions ---- */

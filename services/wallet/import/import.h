@@ -13,8 +13,8 @@
 #define SETTING_IMPORT_DRY_RUN                                                 \
 	{                                                                      \
 		"dry-run", NULL,                                               \
-			"send nothing; check the file, and show what it "      \
-			"would do"                                             \
+			"send nothing; check the file, and show what the "     \
+			"import would do"                                      \
 	}
 
 struct import {

@@ -46,7 +46,7 @@ static const char *advice_for(
 		self->request.changes != PLAN_APPLY)
 		return N_("--changed apply changes the booked flight.");
 	if (note->kind == NOTE_WAS_CANCELLED)
-		return N_("--changed add books it again.");
+		return N_("--changed add books the flight again.");
 	if (note->level != PLAN_OBSTACLE)
 		return NULL;
 
@@ -59,14 +59,14 @@ static const char *advice_for(
 		return N_("--swap exchanges the flights of the two aircraft.");
 	if (note->kind == NOTE_NO_ORDER && self->request.swaps &&
 		self->plan.has_jump)
-		return N_("If people move the aircraft, give --allow-gaps or "
-			  "--carried-away.");
+		return N_("If the aircraft is carried from one pad to another, "
+			  "give --allow-gaps or --carried-away.");
 	if (note->kind == NOTE_ELSEWHERE || note->kind == NOTE_NEXT_ELSEWHERE)
-		return N_("If people move the aircraft, give --allow-gaps or "
-			  "--carried-away.");
+		return N_("If the aircraft is carried from one pad to another, "
+			  "give --allow-gaps or --carried-away.");
 	if (note->free_pad[0] != '\0' &&
 		takes_change_pads(planning_wallet(self)))
-		return N_("--change-pads moves the stop to a free pad.");
+		return N_("--change-pads moves the turnaround to a free pad.");
 	return NULL;
 }
 
@@ -156,9 +156,9 @@ void planning_print_cost(const struct planning *self, FILE *out)
 		if (sum->fees > 0)
 			fprintf(out,
 				wallet_localize(wallet,
-					"  already counted: %llu %s "
-					"stay due for time that is "
-					"given back too late\n"),
+					"  included above: %llu %s remain due "
+					"for time that is given up too late to "
+					"be free\n"),
 				(unsigned long long)sum->fees, sum->currency);
 	}
 }
@@ -343,8 +343,8 @@ void planning_print(struct planning *self, bool has_cost)
 
 	if (self->plan.better_ms > 0)
 		fprintf(out,
-			wallet_localize(wallet, "the next delay without an "
-						"obstacle: --by %s\n"),
+			wallet_localize(wallet,
+				"the next delay that is possible: --by %s\n"),
 			duration_format(time, self->plan.better_ms));
 	/* The first line of a long plan has left the screen. */
 	if (has_cost && asks && self->plan.flight_count > 4)

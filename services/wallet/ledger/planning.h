@@ -9,23 +9,25 @@
 #define SETTING_CARRIED_AWAY                                                   \
 	{                                                                      \
 		"carried-away", NULL,                                          \
-			"people move the aircraft before and after each "      \
-			"flight: allow any pad, and hold none"                 \
+			"the aircraft is carried to and from each flight: "    \
+			"allow any pad, and reserve no turnaround"             \
 	}
 #define SETTING_ALLOW_GAPS                                                     \
 	{                                                                      \
 		"allow-gaps", NULL,                                            \
-			"people move the aircraft only where two legs do not " \
-			"meet; the other stops are held"                       \
+			"the aircraft is carried only where a leg starts on "  \
+			"a different pad from the last landing; reserve all "  \
+			"other turnarounds"                                    \
 	}
 /* The settings that planning_read_stops reads. */
 #define SETTINGS_STOPS                                                         \
 	SETTING_CARRIED_AWAY, SETTING_ALLOW_GAPS,                              \
-		{"free-nights", NULL, "hold no pad overnight"},                \
+		{"free-nights", NULL,                                          \
+			"do not reserve a pad for overnight turnarounds"},     \
 	{                                                                      \
 		"change-pads", NULL,                                           \
-			"move a booked stop to another pad if its pad is "     \
-			"taken"                                                \
+			"move a booked turnaround to another pad if its pad "  \
+			"is taken"                                             \
 	}
 
 /* The context of each struct planning is the wallet. */

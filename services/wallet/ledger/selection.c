@@ -70,8 +70,8 @@ static int print_refusal(struct planning *self, size_t tx, size_t step)
 	if (blames_stand_in(self, step))
 		fprintf(stderr,
 			wallet_localize(planning_wallet(self),
-				"the swap cannot pass through %s; give "
-				"--stand-in with a third aircraft that is "
+				"%s cannot hold the flights during the swap; "
+				"give --stand-in with a third aircraft that is "
 				"free, and that the ports admit\n"),
 			refused->after.aircraft);
 	return wallet_print_result(planning_wallet(self), &result);
@@ -83,10 +83,10 @@ static int print_quota(
 	char text[400];
 
 	snprintf(text, sizeof(text),
-		wallet_localize(wallet,
-			"your quota is %lld pad-hours, and these "
-			"flights need a quota of %lld; the authority "
-			"raises it with `set-party --quota`"),
+		wallet_localize(
+			wallet, "your quota is %lld pad-hours, and these "
+				"flights need a quota of %lld; the authority "
+				"can raise it with `set-party --quota`"),
 		need->quota, need->needed);
 	return wallet_print_error(wallet, EXIT_REFUSED, "quota", text);
 }
@@ -207,9 +207,9 @@ static void print_summary(struct planning *self, size_t granted)
 		return;
 
 	printf(wallet_localize(wallet,
-		       "Only %zu of %zu transactions were granted. The "
-		       "same command finishes these flights, and "
-		       "leaves the others as they are now:\n"),
+		       "Only %zu of %zu transactions were granted. Run the "
+		       "same command again to finish the following flights; it "
+		       "leaves the other flights unchanged:\n"),
 		granted, plan->tx_count);
 	for (size_t i = 0; i < plan->flight_count; i++) {
 		const struct plan_flight *flight = &plan->flights[i];

@@ -7,18 +7,20 @@
 
 #define SETTINGS_SELECTION                                                     \
 	{"select", "SCOPE",                                                    \
-		"flight (default); day: also the rest of its aircraft's day; " \
-		"fleet: also your other aircraft in that time"},               \
+		"flights to select: flight (default) for this flight only; "   \
+		"day for the rest of its aircraft's day, too; fleet for your " \
+		"other aircraft in that period, too"},                         \
 		{"later-days", NULL,                                           \
 			"also select the same flights on later days"},         \
-		{"hold-nights", NULL, "also hold the pad overnight"},          \
+		{"hold-nights", NULL,                                          \
+			"also reserve the pad for overnight turnarounds"},     \
 		{"keep-pads", NULL,                                            \
-			"never move a booked stop to another pad"},            \
+			"never move a booked turnaround to another pad"},      \
 		SETTING_CARRIED_AWAY, SETTING_ALLOW_GAPS, SETTING_DRY_RUN,     \
 		{"max-price", "AMOUNT",                                        \
-			"pay at most this much more, like 500JPY; 500 is in "  \
-			"yen, too "                                            \
-			"(default: ask on a terminal, else pay no more)"},     \
+			"pay at most this much more, like 500JPY; the "        \
+			"default currency is yen (default: ask if run on a "   \
+			"terminal, otherwise pay nothing more)"},              \
 	{                                                                      \
 		"max-hourly", "AMOUNT",                                        \
 			"pay at most this for an hour of overstay (default: "  \

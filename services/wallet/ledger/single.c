@@ -48,10 +48,11 @@ static int refuse_unplanned(const struct planning *planning)
 	if (code != EXIT_GRANTED || planning->request.is_carried)
 		return code;
 	return wallet_print_error(wallet, EXIT_UNKNOWN, "no_evaluator",
-		wallet_localize(wallet,
-			"no evaluator has listed the aircraft's other legs, so "
-			"nothing was sent; try again, or give --carried-away "
-			"to check no pad and reserve no turnaround"));
+		wallet_localize(
+			wallet, "no evaluator returned the aircraft's other "
+				"legs, so nothing was sent; try again, or give "
+				"--carried-away to skip the check of the pad "
+				"and reserve no turnaround"));
 }
 
 static void print_notes(const struct planning *planning)
@@ -264,15 +265,15 @@ static bool explain_stop(const struct planning *planning, size_t refused)
 		return false;
 
 	warn(wallet, wallet_localize(wallet,
-			     "the pad cannot be held for the turnaround; "
-			     "shorten the stop, move it to another pad with "
-			     "--change-pads, or give --carried-away"));
+			     "the pad cannot be reserved for the turnaround; "
+			     "shorten the turnaround, move it to another pad "
+			     "with --change-pads, or give --carried-away"));
 	if (note != NULL && note->free_pad[0] != '\0' &&
 		memcmp(&note->landing, &(struct perch_id){0},
 			sizeof(note->landing)) != 0)
 		fprintf(stderr, "  %s perch-wallet amend %s --pad %s\n",
-			wallet_localize(wallet,
-				"another pad is free for the whole stop:"),
+			wallet_localize(wallet, "another pad is free for the "
+						"whole turnaround:"),
 			perch_hex(hex, &note->landing, sizeof(note->landing)),
 			wallet_with_settings(wallet, note->free_pad));
 	return true;

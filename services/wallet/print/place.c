@@ -44,7 +44,7 @@ void diversion_print(const struct wallet *wallet, const struct place_list *list,
 	if (position_is_valid(place->position))
 		output_line(
 			wallet_localize(wallet,
-				"    is at %.7f,%.7f, %.1f m above the sea"),
+				"    is at %.7f,%.7f, %.1f m above sea level"),
 			place->position.latitude / 1e7,
 			place->position.longitude / 1e7, place->elevation_m);
 	if (place->status == PLACE_FREE)

@@ -21,16 +21,18 @@ static const char *fix_for(const struct wallet *wallet, const char *field)
 		return wallet_localize(wallet,
 			"state it with `reserve --movement`, or use `pair`");
 	if (strcmp(field, "class") == 0 || strcmp(field, "mass") == 0)
-		return wallet_localize(wallet,
-			"name the aircraft with --aircraft, after "
-			"`perch-wallet register-aircraft SERIAL "
-			"--class N --mass MASS`");
+		return wallet_localize(
+			wallet, "register the aircraft with `perch-wallet "
+				"register-aircraft SERIAL --class N --mass "
+				"MASS`, and then give it as --aircraft");
 	if (strcmp(field, "holiday") == 0)
-		return wallet_localize(wallet,
-			"the holidays of that year are missing; ask the port");
+		return wallet_localize(
+			wallet, "the holidays of that year are missing; ask "
+				"the port to add them");
 	if (strcmp(field, "result") == 0)
-		return wallet_localize(wallet,
-			"it divides by zero or is too large; tell the port");
+		return wallet_localize(
+			wallet, "the expression divides by zero, or its result "
+				"is too large; report this to the port");
 	return wallet_localize(wallet, "the port must report the weather");
 }
 
@@ -90,7 +92,7 @@ static void print_namesake(
 {
 	static const char *const effects[] = {
 		N_("no longer applies:"),
-		N_("stays for its own time:"),
+		N_("still applies in its own period:"),
 		N_("applies as well:"),
 	};
 	char from[64], until[64];
@@ -149,7 +151,7 @@ void policy_print_replaced(
 	for (size_t i = 0; i < outcome->namesakes_count; i++)
 		print_namesake(wallet, &outcome->namesakes[i]);
 	if (outcome->namesakes_total > outcome->namesakes_count)
-		printf(wallet_localize(wallet, "  and %zu more of this name; "
+		printf(wallet_localize(wallet, "  and %zu more with this name; "
 					       "see perch-wallet rules\n"),
 			outcome->namesakes_total - outcome->namesakes_count);
 }

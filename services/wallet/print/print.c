@@ -314,17 +314,17 @@ static void print_outcome(
 		const struct perch_conflict *at = &outcome->conflicts[i];
 
 		printf("  %s %s  %s  %s\n",
-			wallet_localize(wallet, "in the way:"),
+			wallet_localize(wallet, "conflicts with:"),
 			wallet_format_slot(slot, at->pad, at->start, at->end),
 			perch_hex(
 				hex, &at->reservation, sizeof(at->reservation)),
 			at->operator_name);
 	}
 	if (outcome->conflicts_count == DETAIL_SLOT_TAKEN_CONFLICTS_MAX)
-		printf("  %s\n",
-			wallet_localize(wallet,
-				"more may be in the way; see perch-wallet "
-				"inquire PORT --from TIME --for TIME"));
+		printf("  %s\n", wallet_localize(wallet,
+					 "more reservations may conflict; see "
+					 "perch-wallet inquire PORT --from "
+					 "TIME --for TIME"));
 	for (size_t i = 0; i < outcome->free_count; i++) {
 		const struct perch_slot *at = &outcome->free[i];
 
@@ -476,15 +476,15 @@ static void print_unknown(
 	if (result->valid_until > perch_now())
 		fprintf(stderr,
 			wallet_localize(wallet,
-				"the transaction can still enter a "
-				"block until %s; if no block has it by "
-				"then, it never takes effect\n"),
+				"the transaction can still be included in a "
+				"block until %s; if it is in no block by then, "
+				"it never takes effect\n"),
 			wallet_format_time(when, result->valid_until));
 	else if (result->valid_until > 0)
 		fprintf(stderr, "%s\n",
 			wallet_localize(wallet,
-				"the transaction has expired: if no "
-				"block has it by now, none will"));
+				"the transaction has expired: unless it is "
+				"already in a block, it never takes effect"));
 
 	fprintf(stderr, "%s: perch-wallet status %s\n",
 		wallet_localize(wallet, "ask again"),
@@ -551,22 +551,24 @@ static const char *missing_text(
 	if (tx_status->since == 1) {
 		snprintf(text, sizeof(text),
 			wallet_localize(wallet,
-				"the ledger does not have this transaction, up "
-				"to its last block of %s; if it expired before "
-				"that, it never will. Transactions expire five "
-				"minutes after they are signed, or earlier"),
+				"the ledger does not have this transaction as "
+				"of its last block, made at %s; if the "
+				"transaction expired before that time, it "
+				"never takes effect. Transactions expire at "
+				"most five minutes after they are signed"),
 			wallet_format_time(when, tx_status->as_of_time));
 		return text;
 	}
 	if (tx_status->since == 0)
-		return wallet_localize(wallet,
-			"no node that answers has this transaction, and none "
-			"says whether it has all old blocks; ask again later");
+		return wallet_localize(
+			wallet, "no responding node has this transaction, and "
+				"none reports whether it has all old blocks; "
+				"try again later");
 	snprintf(text, sizeof(text),
 		wallet_localize(wallet,
-			"no node that answers has blocks from before "
-			"%s, and no later block has this transaction; "
-			"ask when a node is up that keeps more blocks"),
+			"no responding node has blocks from before %s, and no "
+			"later block has this transaction; try again when a "
+			"node that keeps more blocks is up"),
 		wallet_format_time(when, tx_status->since));
 	return text;
 }
@@ -702,8 +704,8 @@ void wallet_print_reservation(
 	if (describe_is_ended(r))
 		output_line("    %s",
 			wallet_localize(wallet,
-				"the flight has ended; if the aircraft "
-				"still flies, declare an emergency"));
+				"the flight has ended; if the aircraft is "
+				"still flying, declare an emergency"));
 	if ((r->flags & PERCH_EMERGENCY) != 0)
 		output_line("    %s",
 			wallet_localize(wallet, "an emergency is declared"));
@@ -720,11 +722,11 @@ void wallet_print_reservation(
 		output_line("    %s", wallet_no_show_text(wallet, r));
 
 	if ((r->flags & PERCH_DISPUTED) != 0)
-		output_line(
-			"    %s", wallet_localize(wallet,
-					  "a port reports that this aircraft "
-					  "is on the ground there; if that is "
-					  "true, cancel this reservation"));
+		output_line("    %s",
+			wallet_localize(wallet,
+				"a port reports that this aircraft is on the "
+				"ground at that port; if the report is true, "
+				"cancel this reservation"));
 	else if ((r->flags & (PERCH_AIRBORNE | PERCH_UNREPORTED)) != 0)
 		output_line(
 			"    %s", wallet_localize(wallet,
@@ -732,8 +734,8 @@ void wallet_print_reservation(
 	else if ((r->flags & PERCH_STRANDED) != 0)
 		output_line("    %s",
 			wallet_localize(wallet,
-				"the landing of this flight was taken "
-				"away; reserve another landing"));
+				"this flight has lost its landing reservation; "
+				"reserve another landing"));
 }
 
 void wallet_print_transition(

@@ -24,8 +24,9 @@ void quote_print_notice(const struct wallet *wallet, FILE *out, int64_t notice)
 
 	if (notice > 0)
 		fprintf(out,
-			wallet_localize(wallet, "    time that you give back "
-						"is free if it is %s ahead\n"),
+			wallet_localize(wallet,
+				"    cancelling is free for any part of the "
+				"window that is at least %s ahead\n"),
 			duration_format(time, notice));
 	else
 		fputs(wallet_localize(wallet,
@@ -45,7 +46,7 @@ void quote_print(const struct wallet *wallet, FILE *out,
 		fprintf(out,
 			wallet_localize(wallet,
 				"    and %" PRIu64 " for the old window, which "
-				"is given back too late\n"),
+				"is released too late to be free of charge\n"),
 			quote->forfeit);
 	quote_print_rates(wallet, out, quote);
 }

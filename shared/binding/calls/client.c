@@ -34,8 +34,8 @@ static bool read_settings(struct perch_job *job, struct session_settings *out)
 	out->timeout_ms = arg_time(job, "timeout_ms");
 	out->timeout_ms += out->timeout_ms == 0; /* 0 would mean a minute */
 	if (genesis == NULL)
-		job_refuse(job,
-			"genesis: no path; give the network's genesis file");
+		job_refuse(job, "genesis: the path is missing; give the "
+				"network's genesis file");
 	return job_is_valid(job) &&
 	       connection_read(&job->call, &out->connection, genesis, key,
 		       evaluators) &&
@@ -77,7 +77,8 @@ static bool run_aircraft_id(struct perch_job *job)
 
 	if (!job_is_valid(job) || perch_aircraft_id(id, text) != PERCH_OK)
 		return job_refuse(job,
-			"aircraft: '%s', not 1 to 32 letters A to Z and digits",
+			"aircraft: '%s' is not 1 to 32 letters A to Z and "
+			"digits",
 			text);
 	put_text(job, NULL, id);
 	return true;
@@ -98,9 +99,9 @@ static bool run_join_request(struct perch_job *job)
 	if (perch_join_request_make(&request, &own->network, own->seed, company,
 		    label) != PERCH_OK)
 		return job_refuse(job,
-			"company: '%.60s', not a unique name of 1 to 32 "
-			"letters, "
-			"digits, _ or -; or the label has a hidden character",
+			"company: '%.60s' is not a unique name of 1 to 32 "
+			"letters, digits, _ or -; or the label contains an "
+			"invisible character",
 			company);
 	put_text(job, NULL, perch_join_request_text(text, &request));
 	return true;
@@ -117,7 +118,8 @@ static unsigned arg_role(struct perch_job *job)
 			return role;
 	}
 	job_refuse(job,
-		"role: '%.60s', not manage, book, fly, control or wired", word);
+		"role: '%.60s' is not manage, book, fly, control or wired",
+		word);
 	return 0;
 }
 

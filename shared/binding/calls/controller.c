@@ -193,7 +193,7 @@ static bool arg_task(struct perch_job *job, struct perch_task *out)
 	}
 
 	if (out->kind == PERCH_TASK_NONE)
-		return job_refuse(job, "task: this is no task of a controller");
+		return job_refuse(job, "task: this is not a controller's task");
 	if (out->kind != PERCH_TASK_OCCUPANT)
 		out->reservation = arg_id(job, "reservation");
 	return job_is_valid(job);

@@ -25,7 +25,7 @@ static enum perch_movement arg_movement(struct perch_job *job)
 		return PERCH_DEPARTURE;
 	if (strcmp(word, "arrival") != 0)
 		job_refuse(job,
-			"movement: '%.60s', not \"departure\" or \"arrival\"",
+			"movement: '%.60s' is not \"departure\" or \"arrival\"",
 			word);
 	return PERCH_ARRIVAL;
 }

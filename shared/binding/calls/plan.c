@@ -119,7 +119,8 @@ static struct perch_bytes bytes_in(
 	uint8_t *bytes = new_array(job, size, 1);
 
 	if (hex_decode(bytes, size, digits) != ERR_OK)
-		job_refuse(job, "%s: a string, not pairs of hex digits", name);
+		job_refuse(
+			job, "%s: the string is not pairs of hex digits", name);
 	return (struct perch_bytes){bytes, size};
 }
 
@@ -132,7 +133,8 @@ static void read_aircraft(struct perch_job *job, const msgpack_object *map,
 
 	if (perch_aircraft_id(out, text) != PERCH_OK)
 		job_refuse(job,
-			"aircraft: '%s', not 1 to 32 letters A to Z and digits",
+			"aircraft: '%s' is not 1 to 32 letters A to Z and "
+			"digits",
 			text);
 }
 
@@ -145,7 +147,7 @@ static void read_leg(struct perch_job *job, const msgpack_object *map,
 
 	read_aircraft(job, map, out->aircraft);
 	if (out->aircraft[0] == '\0')
-		job_refuse(job, "aircraft: none; the planner needs the "
+		job_refuse(job, "aircraft: missing; the planner needs the "
 				"aircraft's id");
 
 	for (size_t i = 0; i < 2; i++) {
@@ -175,8 +177,8 @@ static void read_flights(struct perch_job *job, struct perch_plan_request *out)
 		}
 	}
 	if (action_count != 1)
-		job_refuse(job,
-			"give flights as one of book, delay, cancel, reassign");
+		job_refuse(job, "give the flights in exactly one of book, "
+				"delay, cancel and reassign");
 
 	if (out->action == PERCH_PLAN_BOOK) {
 		struct perch_plan_leg *legs =
@@ -225,13 +227,14 @@ static struct perch_plan_request read_request(struct perch_job *job)
 	request.by_ms = signed_in(job, job->arguments, "by_ms");
 	if ((request.action == PERCH_PLAN_DELAY) != (request.by_ms != 0) ||
 		request.by_ms < -DELAY_MS_MAX || request.by_ms > DELAY_MS_MAX)
-		job_refuse(
-			job, "by: only a delay needs it, with up to 12 hours");
+		job_refuse(job, "by: required for a delay, and not allowed "
+				"otherwise; the limit is 12 hours");
 
 	read_aircraft(job, job->arguments, request.aircraft);
 	if ((request.action == PERCH_PLAN_REASSIGN) !=
 		(request.aircraft[0] != '\0'))
-		job_refuse(job, "aircraft: only reassign needs it");
+		job_refuse(job, "aircraft: required for reassign, and not "
+				"allowed otherwise");
 
 	read_limits(job, &request);
 	job->call.file = arg_path(job, "file");
@@ -675,7 +678,8 @@ static bool run_operation_of(struct perch_job *job)
 	const struct schema_rule *rule = schema_find(rule_name);
 	if (rule == NULL || !bounds_has_operation(rule->op))
 		return job_refuse(job,
-			"a plan has no operation '%.60s'; do not sign this one",
+			"the operation '%.60s' is not allowed in a plan; do "
+			"not sign this plan",
 			name);
 
 	struct perch_bytes body = bytes_in(job, job->arguments, "body");

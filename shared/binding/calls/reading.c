@@ -188,9 +188,8 @@ static enum perch_port_state arg_port_state(struct perch_job *job)
 			return state;
 	}
 	job_refuse(job,
-		"state: '%.60s', not ready, silent, ledger, clock, key, disk, "
-		"pads, "
-		"waiting, unlisted or other",
+		"state: '%.60s' is not ready, silent, ledger, clock, key, "
+		"disk, pads, waiting, unlisted or other",
 		word);
 	return PERCH_PORT_UNKNOWN;
 }

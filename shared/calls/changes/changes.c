@@ -151,7 +151,7 @@ bool perch_changes_open(struct perch_call *call,
 		(config->port[0] == '\0' ||
 			strlen(config->port) > PERCH_NAME_MAX))
 		return call_fail(call, PERCH_INVALID, "length",
-			"port: not a name of 1 to 32 characters");
+			"port: expected a name of 1 to 32 characters");
 	if (!perch_read_height(call, &height))
 		return false;
 

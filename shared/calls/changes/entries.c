@@ -26,7 +26,7 @@ const char *entries_add(
 	if (change->height <= self->height)
 		return "a history that is out of order";
 	if (change->to != change->reservation.state)
-		return "an entry with two states";
+		return "an entry with two contradictory states";
 
 	*APPEND(self->items, self->count) = (struct entry){.change = *change};
 	self->height = change->height - 1;

@@ -259,7 +259,7 @@ static const char *make_events(struct tracker *self, const struct digest *block,
 			&entries->items[i].change;
 
 		if (!fits_block(change, block))
-			return "a change that its block does not have";
+			return "a change that is not in its block";
 		/* A port's history has the diversions from it, but no booking
 		 * of another port. */
 		if (change->from == PERCH_NONE &&

@@ -32,7 +32,7 @@ static bool ask_page(struct asking *asking, const struct tracker *tracker,
 
 	if (call_is_late(asking->call))
 		return asking_postpone(asking,
-			"the download of its history has not ended yet");
+			"the download of its history has not finished in time");
 	if (!asking_await(asking,
 		    perch_history(asking->call->client, NULL,
 			    by_company ? &tracker->company : NULL,
@@ -49,8 +49,8 @@ static bool ask_page(struct asking *asking, const struct tracker *tracker,
 			return call_fail(asking->call, PERCH_REFUSED,
 				"not_found",
 				"the evaluator lacks the changes up to block "
-				"%" PRIu64
-				"; begin after it, or use another evaluator",
+				"%" PRIu64 "; begin after that block, or use "
+					   "another evaluator",
 				last);
 	}
 	return true;
@@ -101,7 +101,8 @@ static bool read_entries(struct history_place *self, struct asking *asking,
 						 &self->last))) {
 			self->evaluator = -1;
 			return asking_postpone(
-				asking, "its history has other numbers now");
+				asking, "the sequence numbers of its history "
+					"have changed");
 		}
 
 		if (!take_page(self, asking, page, repeated, entries))

@@ -204,7 +204,8 @@ static bool prove_new_ports(struct change_reader *self, struct asking *asking,
 			return false;
 	}
 	return !call_is_late(asking->call) ||
-	       asking_postpone(asking, "its list of ports does not end");
+	       asking_postpone(asking, "the download of its list of ports has "
+				       "not finished in time");
 }
 
 /* Prove the network's ports that have no table. */
@@ -289,8 +290,8 @@ static bool prove_network(struct change_reader *self, struct asking *asking)
 				 : !prove_listed_ports(self, asking))
 			return false;
 		if (port == NULL && self->tracker.table_count == known)
-			return asking_reject(
-				asking, "a list of ports that lacks one");
+			return asking_reject(asking,
+				"a list of ports in which a port is missing");
 	}
 	return true;
 }

@@ -328,7 +328,7 @@ static bool await_feed(struct block_source *self, struct perch_call *call)
 	}
 	if (call_is_late(call))
 		return call_fail(
-			call, PERCH_NO_ANSWER, "idle", "no block has come");
+			call, PERCH_NO_ANSWER, "idle", "no block has arrived");
 
 	/* An answer without blocks moves the feed on, but is no event. */
 	(void)call_next_news(call, &event,

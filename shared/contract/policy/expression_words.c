@@ -27,24 +27,24 @@ const struct field_kind field_kinds[FIELD_COUNT] = {
 	[FIELD_DAYLIGHT] = {"daylight", 0, 1,
 		"true from sunrise to sunset; needs the port's location"},
 	[FIELD_HOLIDAY] = {"holiday", 0, 1,
-		"true on a date of set-holidays; unknown in a year without "
-		"one"},
+		"true on dates of set-holidays; unknown if the year has none"},
 	[FIELD_PER_HOUR] = {"per_hour", 1, MANY,
-		"movements at the port in this clock hour, with this one"},
+		"movements at the port in this clock hour, including this one"},
 	[FIELD_PER_DAY] = {"per_day", 1, MANY,
-		"movements at the port on this day, with this one"},
+		"movements at the port on this day, including this one"},
 	[FIELD_PAD_PER_HOUR] = {"pad_per_hour", 1, MANY,
-		"movements on the pad in this clock hour, with this one"},
+		"movements on the pad in this clock hour, including this one"},
 	[FIELD_PAD_PER_DAY] = {"pad_per_day", 1, MANY,
-		"movements on the pad on this day, with this one"},
+		"movements on the pad on this day, including this one"},
 	[FIELD_OWN_PER_HOUR] = {"own_per_hour", 1, MANY,
-		"the operator's live reservations among those of per_hour"},
+		"like per_hour, but only the operator's live reservations"},
 	[FIELD_OWN_PER_DAY] = {"own_per_day", 1, MANY,
-		"the operator's live reservations among those of per_day"},
+		"like per_day, but only the operator's live reservations"},
 	[FIELD_GAP] = {"gap", 0, 1440,
 		"minutes to the nearest window of the pad group, rounded down"},
 	[FIELD_WEEK_HOURS] = {"week_hours", 1, MANY,
-		"the operator's hours here this week, with these, rounded up"},
+		"operator's port hours this week, with this window, rounded "
+		"up"},
 	[FIELD_WIND] = {"wind", 0, 200, "wind in m/s, rounded up"},
 	[FIELD_GUST] = {"gust", 0, 200, "gusts in m/s, rounded up"},
 	[FIELD_RAIN] = {"rain", 0, 1000, "rain in mm/h, rounded up"},
@@ -69,10 +69,12 @@ const struct fault_words fault_kinds[FAULT_COUNT] = {
 	[FAULT_OPEN_BRACKET] = {"open_bracket",
 		N_("this bracket is not closed; add the `)`")},
 	[FAULT_TOO_LONG] = {"too_long",
-		N_("an expression has 64 numbers, fields and operators and 512 "
-		   "bytes at most; split it into two rules or prices")},
-	[FAULT_TOO_DEEP] = {"too_deep", N_("brackets, `not` and `-` are nested "
-					   "16 deep at most; simplify this")},
+		N_("an expression may have at most 64 numbers, fields and "
+		   "operators, and at most 512 bytes; split it into two rules "
+		   "or prices")},
+	[FAULT_TOO_DEEP] = {"too_deep",
+		N_("brackets, `not` and `-` may be nested at most 16 deep; "
+		   "simplify the expression")},
 	[FAULT_NO_CONDITION] = {"no_condition",
 		N_("expected a condition, but this is a number; compare it, as "
 		   "in `weekday == sat or weekday == sun`")},
@@ -82,8 +84,9 @@ const struct fault_words fault_kinds[FAULT_COUNT] = {
 		N_("a price cannot depend on the weather, which is not known "
 		   "when a pad is reserved; remove this field")},
 	[FAULT_NEVER_TRUE] = {"never_true",
-		N_("this is never true, so it never applies; check the unit "
-		   "and range of its fields, and `and` against `or`")},
+		N_("this condition is never true, so it never applies; check "
+		   "the units and ranges of its fields, and whether you meant "
+		   "`or` instead of `and`")},
 	[FAULT_NEVER_FALSE] = {"never_false",
 		N_("nobody could satisfy this rule: it refuses every request; "
 		   "state when to refuse, or close the pad")},

@@ -29,10 +29,11 @@ const struct fault_words opening_faults[OPENING_FAULT_COUNT] = {
 		   "32 dates; join days that have the same times")},
 	[OPENING_REPLACES_ALL] = {"replaces_all",
 		N_("after ';' a rule without days replaces all rules before "
-		   "it; name its days, put it first, or add it with ','")},
+		   "it; give the rule its days, put it first, or add it with "
+		   "','")},
 	[OPENING_NEVER_OPEN] = {"never_open",
 		N_("these hours are never open; begin with the open times, as "
-		   "in 24/7; Su off, or write only off to close for good")},
+		   "in 24/7; Su off, or write only off to close permanently")},
 };
 
 /* ---- tokens ---- */

@@ -16,8 +16,8 @@ static const struct {
 		   "state is current, so nothing is cleared; check the nodes "
 		   "and the network")},
 	[OBSTACLE_UNMEASURED] = {"unmeasured",
-		N_("the pad's state is unknown; see its fault, or check its "
-		   "device")},
+		N_("the pad's state is unknown; see the fault that is reported "
+		   "for the pad, or check the pad's device")},
 	[OBSTACLE_NOT_THERE] = {"not_there",
 		N_("the aircraft is not on the pad")},
 	[OBSTACLE_OCCUPIED] = {"occupied",
@@ -27,70 +27,79 @@ static const struct {
 		   "measured empty")},
 	[OBSTACLE_CLOSED] = {"closed", N_("the pad is closed")},
 	[OBSTACLE_STOPPED] = {"stopped",
-		N_("the pad is stopped; whoever has stopped it ends that with "
-		   "perch-wallet release-pad")},
+		N_("the pad is stopped; whoever stopped it must release the "
+		   "stop with perch-wallet release-pad")},
 	[OBSTACLE_OLD_REQUEST] = {"old_request",
-		N_("the request is older than 2 minutes, or than the "
-		   "aircraft's arrival on the pad; request the clearance "
+		N_("the request is older than 2 minutes, or was made before "
+		   "the aircraft arrived on the pad; request the clearance "
 		   "again")},
-	[OBSTACLE_GROUP] = {"group", N_("another movement in the pad's group")},
+	[OBSTACLE_GROUP] = {"group",
+		N_("another movement is in progress in the pad's group")},
 	[OBSTACLE_MOVING] = {"moving",
-		N_("another aircraft climbs or descends there, or was ordered "
-		   "to move and may still do so; if its pad's device is broken "
-		   "for good, see perch-wallet unused and perch-controller "
-		   "--free")},
+		N_("another aircraft is climbing or descending there, or was "
+		   "ordered to move and may still do so; if the device of that "
+		   "aircraft's pad has failed permanently, see perch-wallet "
+		   "unused and perch-controller --free")},
 	[OBSTACLE_EARLY] = {"early", N_("the window has not begun")},
 	[OBSTACLE_LATE] = {"late", N_("too little of the window is left")},
 	[OBSTACLE_GROUND] = {"ground",
 		N_("the aircraft has not taken off from its departure port")},
 	[OBSTACLE_WEATHER] = {"weather",
-		N_("the weather is measured for too short a time, so this may "
-		   "be a lull; take-offs wait for --weather-span")},
-	[OBSTACLE_NO_NAME] = {"no_name", N_("no aircraft is named")},
+		N_("the weather has not been measured for long enough to rule "
+		   "out a lull; take-offs wait until it has been measured for "
+		   "--weather-span")},
+	[OBSTACLE_NO_NAME] = {"no_name",
+		N_("the reservation does not specify an aircraft")},
 	[OBSTACLE_UNLISTED] = {"unlisted",
-		N_("the port would not see this aircraft on a pad; add it to "
-		   "the file of mavlink-aircraft")},
+		N_("the port would not detect this aircraft on a pad; add the "
+		   "aircraft to the mavlink-aircraft file")},
 	[OBSTACLE_SILENT] = {"silent",
-		N_("the port gets no reports of this aircraft; switch it on, "
-		   "and check its link to the port")},
+		N_("the port receives no reports from this aircraft; switch "
+		   "the aircraft on, and check its link to the port")},
 	[OBSTACLE_REFUSED] = {"refused", N_("the pad's device refuses")},
 	[OBSTACLE_RECOVERING] = {"recovering",
-		N_("the pad was unusable a moment ago, and has to stay in "
-		   "order for a while")},
+		N_("the pad was unusable a moment ago, and must first work "
+		   "without a fault for a while")},
 	[OBSTACLE_UNREADY] = {"unready",
-		N_("the port is not ready for it yet")},
+		N_("the pad's device has not confirmed its preparation yet")},
 	[OBSTACLE_DESTINATION] = {"destination",
-		N_("its destination cannot land it, and no alternate can")},
+		N_("neither its destination nor an alternate can accept the "
+		   "landing")},
 	[OBSTACLE_UNANSWERED] = {"destination_unanswered",
-		N_("too few nodes answer whether its destination is ready; "
+		N_("too few nodes report whether its destination is ready; "
 		   "check the nodes and the network")},
 	[OBSTACLE_NO_SLOT] = {"no_slot",
-		N_("its landing has no window; its operator requests the pad "
-		   "again, chooses another place, or declares an emergency")},
+		N_("its landing has no window; the operator must request the "
+		   "pad again, choose another place, or declare an emergency")},
 	[OBSTACLE_TOO_MANY] = {"too_many",
-		N_("it may still come to two other pad groups, to which its "
-		   "emergency was ordered; it can return to one of them, or "
-		   "wait until those orders are over")},
+		N_("the aircraft may still land in two other pad groups, for "
+		   "which it has received emergency landing orders; it can "
+		   "return to one of those groups, or wait until those orders "
+		   "expire")},
 	[OBSTACLE_UNSEEN] = {"unseen_emergency",
-		N_("no port has seen it leave, and such an emergency of its "
-		   "operator already holds another pad group here; it can use "
-		   "that group, or wait until that lock has ended")},
+		N_("no port has reported the aircraft's take-off, and another "
+		   "such emergency of its operator already locks another pad "
+		   "group here; the aircraft can use that group, or wait until "
+		   "that lock has ended")},
 	[OBSTACLE_DISPUTED] = {"disputed",
-		N_("a port reports that it is on the ground there. It keeps "
-		   "its landing place here; if that is true, its operator ends "
-		   "this with perch-wallet cancel")},
+		N_("a port reports that the aircraft is on the ground at that "
+		   "port. The aircraft keeps its landing place here; if the "
+		   "report is correct, its operator must cancel the landing "
+		   "with perch-wallet cancel")},
 	[OBSTACLE_ELSEWHERE] = {"elsewhere",
-		N_("it has landed here, but the ledger has it on its way to "
-		   "another port; check the aircraft's serial number")},
+		N_("the aircraft has landed here, but according to the ledger "
+		   "it is flying to another port; check the aircraft's serial "
+		   "number")},
 	[OBSTACLE_UNIDENTIFIED] = {"unidentified",
-		N_("it may have left unseen: the device cannot identify what "
-		   "is on the pad. It keeps its landing; if you see this "
-		   "aircraft there, report that with perch-wallet stayed")},
+		N_("the aircraft may have taken off undetected: the device "
+		   "cannot identify what is on the pad. The aircraft keeps its "
+		   "landing; if you see this aircraft on the pad, report that "
+		   "with perch-wallet stayed")},
 	[OBSTACLE_OBJECT] = {"object",
-		N_("it may still be in the air: the device has not seen the "
-		   "object on the pad land. It keeps a landing place; if you "
-		   "see this aircraft there, report that with perch-wallet "
-		   "landed")},
+		N_("the aircraft may still be in the air: an object is on the "
+		   "pad, but the device did not detect its landing. The "
+		   "aircraft keeps a landing place; if you see this aircraft "
+		   "on the pad, report that with perch-wallet landed")},
 };
 
 const char *core_obstacle_name(enum core_obstacle obstacle)

@@ -196,38 +196,35 @@ bool key_watch_must_warn(struct key_watch *watch, int64_t now)
 const char *key_fault_text(enum key_fault fault)
 {
 	static const char *const texts[] = {
-		[KEY_IN_ORDER] = N_("it may clear aircraft again"),
-		[KEY_FOREIGN] = N_(
-			"not that of this port's controller or of one of its "
-			"devices, so nothing that it signs is granted; correct "
-			"--key or --port, or add it as a device with the role "
-			"wired"),
+		[KEY_IN_ORDER] = N_("this key may clear aircraft again"),
+		[KEY_FOREIGN] =
+			N_("this is not the key of this port's controller or "
+			   "of one of its devices, so nothing that it signs is "
+			   "granted; correct --key or --port, or add the key "
+			   "as a device with the role wired"),
 		[KEY_MANAGES] = N_(
 			"this device has the role manage, so it cannot clear "
-			"aircraft; give --key a device with the role wired"),
-		[KEY_UNWIRED] = N_(
-			"this device has the role control, so it gets no "
-			"lease; "
-			"if this computer is wired to the pads, ask a manager "
-			"of the port to give it the role wired"),
-		[KEY_REMOVED] = N_(
-			"this device was removed, so nothing that it signs is "
-			"granted; add a new device with the role wired, and "
-			"give it to --key"),
-		[KEY_ENDED] = N_(
-			"this device has ended, so nothing that it signs is "
-			"granted; ask a manager of the port to give it a later "
-			"end"),
-		[KEY_REPLACED] = N_(
-			"the authority has replaced it, so nothing that it "
-			"signs "
-			"is granted; give --key the new one, or a device with "
-			"the role wired"),
-		[KEY_UNADMITTED] = N_(
-			"the nodes do not admit it: it was removed or "
-			"replaced, "
-			"has ended, or was never enrolled; give --key a valid "
-			"device of this port with the role wired"),
+			"aircraft; set --key to a device with the role wired"),
+		[KEY_UNWIRED] = N_("this device has the role control, so it "
+				   "gets no lease; if this computer is wired "
+				   "to the pads, ask a manager of the port to "
+				   "give the device the role wired"),
+		[KEY_REMOVED] =
+			N_("this device was removed, so nothing that it signs "
+			   "is granted; add a new device with the role wired, "
+			   "and set --key to its key file"),
+		[KEY_ENDED] = N_("this device has expired, so nothing that it "
+				 "signs is granted; ask a manager of the port "
+				 "to extend its validity"),
+		[KEY_REPLACED] =
+			N_("the authority has replaced this key, so nothing "
+			   "that it signs is granted; set --key to the new "
+			   "key, or to a device with the role wired"),
+		[KEY_UNADMITTED] =
+			N_("the nodes do not admit this key: it was removed or "
+			   "replaced, has expired, or was never enrolled; set "
+			   "--key to a valid device of this port with the role "
+			   "wired"),
 	};
 
 	return texts[fault];

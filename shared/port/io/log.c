@@ -47,8 +47,8 @@ static void log_readiness(
 			"%s is ready", port);
 	else if (state == READINESS_PADS)
 		port_log_warn(log,
-			"%s is not ready: no pad is usable, or a landing waits "
-			"and no task is answered",
+			"%s is not ready: no pad is usable, or a landing is "
+			"waiting and the program responds to no task",
 			port);
 	else if (state != READINESS_WAITING && state != READINESS_SILENT)
 		port_log_warn(log, "%s is not ready: %s", port,
@@ -78,7 +78,7 @@ void port_log_action(struct port_log *log, const struct port_logic *port,
 		break;
 	case NOTE_OLD_ANSWER:
 		text = "the evaluator lacks the port's latest changes; check "
-		       "that it follows the nodes";
+		       "that it receives blocks from the nodes";
 		break;
 	case NOTE_FALSE_ANSWER:
 		text = "the evaluator's answer does not match its proof; use "
@@ -89,12 +89,12 @@ void port_log_action(struct port_log *log, const struct port_logic *port,
 		       "bookings, closures and stops";
 		break;
 	case NOTE_OTHER_PADS:
-		text = "the ledger has other pads after a restore; restart "
-		       "this program";
+		text = "the ledger has different pads for this port after a "
+		       "restore; restart this program";
 		break;
 	case NOTE_CLOCK:
 		text = "this machine's clock differs from the nodes' clocks; "
-		       "set it";
+		       "correct this machine's clock";
 		break;
 	case NOTE_SYNCED: /* the readiness or an error reports these */
 	case NOTE_CUT_OFF:
@@ -150,8 +150,8 @@ void port_log_core_action(struct port_log *log, const struct port_logic *port,
 			pad, action->tx.aircraft, readiness_name(action->code));
 	else if (action->must_land)
 		port_log_warn(log,
-			"pad %s: the EMERGENCY of %s is not cleared, and may "
-			"land all the same: %s",
+			"pad %s: the EMERGENCY of %s is not cleared, but the "
+			"aircraft may land without a clearance: %s",
 			pad, action->tx.aircraft,
 			core_obstacle_text(action->obstacle, false));
 	else if (action->obstacle == OBSTACLE_UNANSWERED ||

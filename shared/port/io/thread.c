@@ -120,16 +120,19 @@ static void log_unsent(struct perch_controller *self)
 
 		if (kept->count > 0)
 			port_log_warn(&self->log,
-				"pad %s: the ledger may lack '%s'", kept->name,
+				"pad %s: the ledger may lack the report '%s'",
+				kept->name,
 				kept->movements->is_arrival ? "landed"
 							    : "departed");
 		if (kept->press[0] != '\0')
 			port_log_warn(&self->log,
-				"pad %s: the ledger may lack 'stop_pad'",
+				"pad %s: the ledger may lack the operation "
+				"'stop_pad'",
 				kept->name);
 	}
 	for (size_t i = 0; i < self->attendant.early_count; i++)
-		port_log_warn(&self->log, "pad %s: the ledger lacks 'stop_pad'",
+		port_log_warn(&self->log,
+			"pad %s: the ledger lacks the operation 'stop_pad'",
 			self->attendant.early_stops[i].pad);
 }
 
@@ -455,9 +458,9 @@ void perch_controller_vacated(struct perch_controller *self,
 		return;
 	if (answer_vacated(&self->attendant, occupant, by_person))
 		port_log_warn(&self->log,
-			"pad %s: the staff have reported an aircraft; look at "
-			"the pad, and answer `vacated` with by_person if it is "
-			"empty",
+			"pad %s: the staff have reported an aircraft on the "
+			"pad; look at the pad and, if it is empty, answer "
+			"`vacated` with by_person",
 			occupant->pad);
 	leave(self);
 }

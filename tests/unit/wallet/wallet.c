@@ -437,8 +437,8 @@ TEST(in_no_block)
 {
 	for (int i = 0; i < FAKE_NODES; i++)
 		fixture.net.nodes[i].lacks_txs = true;
-	assert_err(
-		RESERVE " --config %C", 3, "no block has the transaction yet");
+	assert_err(RESERVE " --config %C", 3,
+		"the transaction is not in a block yet");
 	assert_has(fixture.err, "can still enter a block until ");
 	fixture.net.chain.forced_time = perch_now() + 600000;
 	assert_out(RESERVE " --config %C", 1, "refused: expired");

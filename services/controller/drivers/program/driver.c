@@ -138,7 +138,8 @@ static void restart(struct program *p)
 	if (error == 0)
 		return;
 	p->start_at = p->now + CRASH_MS;
-	log_error("program", "cannot start \"%s\": %s; the pads are unknown",
+	log_error("program",
+		"cannot start \"%s\": %s; the state of the pads is unknown",
 		command_of(p), strerror(error));
 }
 
@@ -166,8 +167,8 @@ static void on_end(struct program *p)
 	forget(p);
 	p->start_at = p->now + delay;
 	log_warn("program",
-		"\"%s\" has ended (%s %d), so the pads are unknown; it starts "
-		"again in %d s",
+		"\"%s\" has ended (%s %d), so the state of the pads is "
+		"unknown; restarting it in %d s",
 		command_of(p), WIFSIGNALED(status) ? "signal" : "exit code",
 		WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status),
 		(int)(delay / 1000));
@@ -273,7 +274,8 @@ static void on_wrong_line(struct program *p, struct view line, const char *why)
 
 	memcpy(text, line.data, line.size);
 	text_make_plain(text);
-	log_warn("program", "\"%s\" is not understood: %s", text, why);
+	log_warn("program", "cannot parse the pad program's line \"%s\": %s",
+		text, why);
 
 	if (!pad_report_unknown(&report, &p->setup, line))
 		return;
@@ -355,9 +357,9 @@ static void read_output(struct program *p)
 	if (total < OUTPUT_MAX)
 		p->read_at = p->now;
 	else
-		log_warn("program",
-			"it prints too much to be read in time; print a state "
-			"when it changes, and when \"measure\" asks for it");
+		log_warn("program", "the pad program prints too much to be "
+				    "read in time; print a state only when it "
+				    "changes, and in response to \"measure\"");
 }
 
 /* ---- sending commands ---- */
@@ -445,9 +447,9 @@ static void ask(struct program *p, size_t index)
 	pad->is_ignored = pad->is_asked && p->pads[0].has_answered;
 	if (pad->is_asked)
 		log_warn("program",
-			"no answer to \"measure %s\" for %d s, so the pad is "
-			"unknown; print a line like \"%s empty\", and flush "
-			"the output",
+			"no answer to \"measure %s\" for %d s, so the pad's "
+			"state is unknown; the pad program must print a line "
+			"like \"%s empty\", and flush its output",
 			p->setup.pads[index], REPEAT_MS / 1000,
 			p->setup.pads[index]);
 	pad->is_asked = true;
@@ -465,8 +467,8 @@ static void check_silence(struct program *p)
 	if (!is_late && p->now - p->reported_at < SILENT_MS)
 		return;
 	log_warn("program", "\"%s\" is killed: %s", command_of(p),
-		is_late ? "it has not answered since its last order, and could "
-			  "obey it too late"
+		is_late ? "it has not responded since its last order, and "
+			  "might carry out that order too late"
 			: "it has not reported any pad for 30 s");
 	child_kill(&p->child);
 	forget(p);
@@ -486,7 +488,8 @@ static void program_open(
 	p->now = now;
 	if (command_of(p) == NULL)
 		options_refuse(setup->options, "program",
-			"name the program for the pads, like ./pads.py");
+			"specify the program that operates the pads, like "
+			"./pads.py");
 	fault = child_windows_fault(command_of(p), file_of(p));
 	if (fault != NULL) {
 		snprintf(why, sizeof(why),

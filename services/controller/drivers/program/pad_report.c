@@ -68,8 +68,8 @@ static const char *read_refusal(
 {
 	const uint8_t *end = line.data + line.size;
 	if (first.size == 0)
-		return "the operator needs a reason; print it like \"A refused "
-		       "too much wind\"";
+		return "the operator needs a reason for the refusal; print it "
+		       "like \"A refused too much wind\"";
 	while (memchr(" \t\r", end[-1], 3) != NULL)
 		end--;
 	*out = (struct pad_report){.pad = pad};
@@ -121,9 +121,9 @@ static const char *read_weather(
 		if (kind == WEATHER_KINDS ||
 			(report.has_weather >> kind & 1) != 0 ||
 			!read_measure(&report.weather[kind], words[i + 1]))
-			return "print each name once, with a number or "
-			       "\"unknown\", like \"weather wind 4.5 gust 7 "
-			       "rain 0 visibility 5000\"";
+			return "print each weather quantity once, followed by "
+			       "a number or \"unknown\", like \"weather wind "
+			       "4.5 gust 7 rain 0 visibility 5000\"";
 		report.has_weather |= 1u << kind;
 	}
 	*out = report;
@@ -160,8 +160,8 @@ const char *pad_report_read(struct pad_report *out,
 
 	report.pad = find_pad(setup, words[0]);
 	if (report.pad == setup->pad_count)
-		return "the port has no such pad; print a pad of the port "
-		       "first, or add this one (perch-wallet set-port)";
+		return "the port has no such pad; begin the line with a pad of "
+		       "this port, or add the pad (perch-wallet set-port)";
 
 	if (is_refusal)
 		return read_refusal(out, report.pad, line, words[2]);

@@ -63,12 +63,13 @@ static const struct setting settings[] = {
 		"sim: random faults of a new world, per 1000 movements, like "
 		"goaround=100,lost=5,overstay=20 (default: none)"},
 	{"sim-late", "TEXT",
-		"sim: in a new world, drones whose id begins with TEXT use a "
-		"clearance only in its last seconds (default: none)",
+		"sim: in a new world, drones whose id begins with TEXT wait "
+		"until the last seconds of a clearance before they use it "
+		"(default: none)",
 		""},
 	{"sim-forget", NULL,
-		"sim: at the start, forget where this port's drones are, "
-		"because another program may have served the port"},
+		"sim: at startup, discard the stored positions of this port's "
+		"drones, because another program may have controlled the port"},
 	{0},
 };
 
@@ -188,9 +189,9 @@ static void read_faults(const struct driver_setup *setup, struct world *world)
 		if (size == 0 || (at[size] != ',' && at[size] != '\0') ||
 			fault == FAULTS || permille > 1000)
 			driver_refuse(setup, "sim-faults", at,
-				"expected fault=permille, like goaround=100; "
-				"the faults are lost, goaround, stuck, "
-				"overstay and intruder");
+				"expected FAULT=RATE with a rate per 1000 "
+				"movements, like goaround=100; the faults are "
+				"lost, goaround, stuck, overstay and intruder");
 		world->permille[fault] = permille;
 		at += size + (at[size] == ',');
 	}
@@ -253,7 +254,7 @@ static void sim_open(void *self, const struct driver_setup *setup, time_ms now)
 	sim->now = now;
 	if (path == NULL || path[0] == '\0')
 		options_refuse(setup->options, "sim-world",
-			"name the file of the simulated world");
+			"specify the file of the simulated world");
 	sim->fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
 	if (sim->fd < 0)
 		driver_refuse(setup, "sim-world", path, strerror(errno));

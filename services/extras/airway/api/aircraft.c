@@ -397,9 +397,9 @@ static void serve_aircraft_cancel(struct airway_request *request)
 
 	if (is_single && has_checksum(&id, request->company, true))
 		airway_refuse(request, HTTP_CONFLICT,
-			TEXT(request,
-				"this is a flight on the ledger; cancel the "
-				"reservations of its ports"));
+			TEXT(request, "this reservation is a flight on the "
+				      "ledger; cancel the flight's port "
+				      "reservations instead"));
 	else if (db_run(is_single ? "DELETE FROM claims WHERE id = :id"
 				  : "DELETE FROM claims WHERE company = "
 				    ":company AND grouped = :id",

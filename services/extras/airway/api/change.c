@@ -65,8 +65,9 @@ static bool is_possible(struct airway_request *request,
 		return true;
 
 	airway_refuse(request, HTTP_CONFLICT,
-		TEXT(request, "a reservation keeps its port, aircraft and "
-			      "usageType; cancel it, and book a new one"));
+		TEXT(request, "the port, aircraft and usageType of a "
+			      "reservation cannot be changed; cancel the "
+			      "reservation, and book a new one"));
 	return false;
 }
 
@@ -260,8 +261,9 @@ static void answer_empty(struct airway_request *request, const char *id)
 		airway_fail(request);
 	else if (has_open_attempt(request, attempts))
 		airway_refuse(request, HTTP_SERVICE_UNAVAILABLE,
-			TEXT(request, "a booking of this group may still take "
-				      "effect; try again"));
+			TEXT(request,
+				"a booking of this group is still pending, and "
+				"may take effect; try again"));
 	else if (note->child != NULL || request->has_sent)
 		airway_answer(request, NULL);
 	else

@@ -357,13 +357,12 @@ static void submit(struct airway_request *request,
 	}
 
 	airway_refuse(request, HTTP_CONFLICT,
-		TEXT(request,
-			"only its controller closes, opens, bans or prices %s; "
-			"use perch-wallet close-pad, open-pad, set-rule or "
-			"set-price, or start this service with --controller "
-			"and "
-			"a key of the port that is not replaced, removed or "
-			"ended"),
+		TEXT(request, "only the port's controller can close, open, ban "
+			      "or set prices for %s; use perch-wallet "
+			      "close-pad, open-pad, set-rule or set-price, or "
+			      "start this service with --controller and a key "
+			      "of the port that has not been replaced or "
+			      "removed, and has not expired"),
 		id);
 }
 
@@ -399,7 +398,8 @@ static bool check_removed(struct airway_request *request,
 		return forget(request);
 
 	airway_refuse(request, HTTP_BAD_REQUEST,
-		TEXT(request, "this port was removed; POST adds it again"));
+		TEXT(request,
+			"this port was removed; use POST to add it again"));
 	return false;
 }
 
@@ -485,10 +485,10 @@ static bool choose_pad(struct airway_request *request)
 	else if (id == NULL)
 		airway_refuse(request, HTTP_CONFLICT,
 			TEXT(request,
-				"the ledger has no such port without a "
-				"description; ask the authority to register "
-				"OPERATOR-MAKER-NUMBER, or name a port in "
-				"dronePortId"));
+				"the ledger has no matching port that still "
+				"lacks a description; ask the authority to "
+				"register OPERATOR-MAKER-NUMBER, or specify a "
+				"port in dronePortId"));
 
 	cJSON_Delete(row);
 	return request->http.status == 0;

@@ -128,8 +128,8 @@ static void take(struct airway *airway, const struct broker_message *received,
 	telemetry_read(&read, message);
 	if (read.unclear != NULL)
 		log_warn("telemetry",
-			"the %s of a message is not understood, and counts as "
-			"unknown; ask the maker of the port",
+			"cannot interpret the %s of a message, so the value is "
+			"treated as unknown; ask the manufacturer of the port",
 			read.unclear);
 	if (read.port[0] == '\0')
 		forget_sender(airway, received);
@@ -146,9 +146,10 @@ static void take(struct airway *airway, const struct broker_message *received,
 	}
 
 	if (read.observed > clock_wall() + AHEAD_MS)
-		log_warn("telemetry", "ignored all but the warnings of a "
-				      "message: its observationTime is in the "
-				      "future; set the port's clock");
+		log_warn(
+			"telemetry", "ignored a message, except for its "
+				     "warnings, because its observationTime is "
+				     "in the future; correct the port's clock");
 	keep(object_in(airway->weather, read.port), &read);
 }
 

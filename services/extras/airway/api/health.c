@@ -26,7 +26,7 @@ static void serve_health(struct airway_request *request)
 
 	if (clock_monotonic() >= airway->healthy_until)
 		airway_refuse(request, HTTP_SERVICE_UNAVAILABLE,
-			TEXT(request, "the ledger does not answer; see "
+			TEXT(request, "the ledger does not respond; see "
 				      "perch-observer --status"));
 	else if (airway_route_of(request)->has_health_format)
 		http_respond_health(&request->http, &(struct http_health){0});

@@ -361,10 +361,10 @@ static void add_quote(struct airway_request *request, cJSON *resource,
 	if (quote.applies && !quote.is_known) {
 		airway_refuse(request, HTTP_CONFLICT,
 			TEXT(request,
-				"%s has a price that is no amount of yen "
-				"for this company; see perch-wallet rules, "
-				"and give the aircraft's class and mass "
-				"with register-aircraft"),
+				"%s has a price that cannot be computed in yen "
+				"for this company; see perch-wallet rules, and "
+				"register the aircraft's class and mass with "
+				"register-aircraft"),
 			self->pad_id);
 		return;
 	}
@@ -467,7 +467,7 @@ static void serve_prices(struct airway_request *request)
 		else
 			airway_refuse(request, HTTP_BAD_REQUEST,
 				TEXT(request,
-					"resourceId: name %d ports at most"),
+					"resourceId: specify at most %d ports"),
 				RESOURCES_MAX);
 	}
 

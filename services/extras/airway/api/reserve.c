@@ -492,8 +492,8 @@ static void submit(struct reserve_plan *plan, const struct flight_end *other)
 	if (!write_free_round(plan, other, true) &&
 		!write_free_round(plan, other, false)) {
 		airway_refuse(request, HTTP_TOO_MANY_REQUESTS,
-			TEXT(request, "the same request came too often; wait a "
-				      "minute"));
+			TEXT(request, "the same request was sent too often; "
+				      "wait a minute"));
 		return;
 	}
 
@@ -512,9 +512,9 @@ static void refuse_lost(
 	struct airway_request *request, const struct element *one)
 {
 	airway_refuse(request, HTTP_CONFLICT,
-		TEXT(request,
-			"%s: the other end of this flight was booked, but "
-			"has lost its slot; cancel it, and book both again"),
+		TEXT(request, "%s: the other end of this flight was booked, "
+			      "but has lost its slot; cancel that reservation, "
+			      "and book both ends again"),
 		one->pad_id);
 }
 
@@ -634,9 +634,10 @@ static void answer_booked(const struct reserve_plan *plan)
 			continue;
 		airway_refuse(request, HTTP_CONFLICT,
 			TEXT(request,
-				"this request was booked before, and a part "
-				"of it has moved or ended; cancel the rest, "
-				"or send only that part"));
+				"this request was booked before, and some of "
+				"its reservations have since moved or ended; "
+				"cancel the remaining reservations, or send "
+				"only the part that has moved or ended"));
 		return;
 	}
 

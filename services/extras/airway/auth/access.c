@@ -35,11 +35,13 @@ const char *access_add_user(struct airway *airway, char *word)
 	struct company *company = company_named(airway, word);
 
 	if (company == NULL || id[0] == '\0' || strlen(id) > OPERATOR_ID_MAX)
-		return "use the form USER=ID, with an ID of --company";
+		return "use the form USER=ID, with an ID that --company "
+		       "defines";
 	if (access_company(airway, id) != NULL)
-		return "name each user once, and no ID of --company as a user";
+		return "specify each user only once, and do not use an ID that "
+		       "--company defines as a user";
 	if (airway->user_count == USERS_MAX)
-		return "too many users; one service has 4096 at most";
+		return "too many users; the limit is 4096 per service";
 
 	airway->users[airway->user_count++] = (struct api_user){id, company};
 	return NULL;
@@ -54,8 +56,8 @@ const char *access_add_rescind(struct airway *airway, char *word)
 	struct company *by = company_named(airway, word);
 
 	if (company == NULL || by == NULL)
-		return "use the form COMPANY=AIRWAY_OPERATOR, with two IDs of "
-		       "--company";
+		return "use the form COMPANY=AIRWAY_OPERATOR, with two IDs "
+		       "that --company defines";
 	by->may_rescind = by->rescinds[company - airway->companies] = true;
 	return NULL;
 }
@@ -70,7 +72,7 @@ bool access_act_for(struct airway_request *request, struct company *company)
 		return false;
 
 	if (!key_is_in_force(request->airway, &request->company->pair.key)) {
-		log_warn("rescind", "refused %s: it is suspended",
+		log_warn("rescind", "refused %s: the company is suspended",
 			request->company->id);
 		return false;
 	}

@@ -19,7 +19,8 @@ struct key_number {
 };
 
 static const char unknown_type[] =
-	"its type is not RSA, EC or oct; cjose knows no other, such as Ed25519";
+	"its type is not RSA, EC or oct; the library cjose does not support "
+	"other types, such as Ed25519";
 static const char wrong_numbers[] = "its key parameters are missing or invalid";
 
 cjose_jwk_kty_t issuer_key_type(const char *algorithm)
@@ -144,7 +145,7 @@ static const char *read_jwk(cjose_jwk_t **out, const cJSON *json)
 	struct key_number a, b;
 
 	if (!is_for_signatures(json))
-		return "its use or key_ops says that it is not for signatures";
+		return "its field use or key_ops does not permit signatures";
 	if (type != NULL && strcmp(type, "RSA") == 0)
 		return make_rsa(
 			out, decode(&a, json, "n"), decode(&b, json, "e"));
@@ -224,7 +225,8 @@ static void add_key(struct issuer *issuer, cjose_jwk_t *jwk, const char *wrong,
 			(cjose_jwk_get_kty(jwk, NULL) == CJOSE_JWK_KTY_RSA
 					? 2048
 					: 256)) {
-		wrong = "it is too short: RSA needs 2048 bits, a secret 256";
+		wrong = "it is too short: an RSA key needs at least 2048 bits, "
+			"and a secret at least 256 bits";
 		cjose_jwk_release(jwk);
 		jwk = NULL;
 	}

@@ -30,14 +30,14 @@ static void log_left_out(const struct tokens *tokens)
 	for (size_t i = 0; i < issuer->count; i++) {
 		if (issuer->keys[i].jwk == NULL)
 			log_each(LOG_LEVEL_WARN, "token",
-				"left out the key %s of %s: %s",
+				"ignored the key %s of %s: %s",
 				issuer->keys[i].name, tokens->path,
 				issuer->keys[i].wrong);
 	}
 	if (issuer->surplus_count > 0)
 		log_warn("token",
-			"left out the last %zu keys of %s: it may have %d; "
-			"remove old ones",
+			"ignored the last %zu keys of %s: the limit is %d "
+			"keys; remove old keys",
 			issuer->surplus_count, tokens->path, ISSUER_KEYS_MAX);
 }
 
@@ -66,8 +66,8 @@ static bool load(struct tokens *tokens, char *why)
 			     : NULL;
 	if (file == NULL) {
 		snprintf(why, TOKEN_WHY,
-			"%s: %s; --jwt-keys names the keys of the tokens' "
-			"issuer",
+			"%s: %s; set --jwt-keys to the file with the token "
+			"issuer's keys",
 			tokens->path, strerror(errno));
 		tokens->file =
 			(struct stat){0}; /* try again at the next look */
@@ -79,8 +79,8 @@ static bool load(struct tokens *tokens, char *why)
 	fclose(file);
 	if (size == sizeof(text) || !issuer_read(&keys, view_of(text, size))) {
 		snprintf(why, TOKEN_WHY,
-			"%s is damaged, has no keys, or has 256 KB or "
-			"more; " KNOWN_KEYS,
+			"%s is damaged, has no keys, or is 256 KB or "
+			"larger; " KNOWN_KEYS,
 			tokens->path);
 		return false;
 	}
@@ -179,16 +179,16 @@ const char *tokens_read_claims(const struct tokens *tokens,
 
 	out->from = 0;
 	if (json == NULL)
-		wrong = "its claims are not a JSON object";
+		wrong = "the token's claims are not a JSON object";
 	else if (!is_text(field_of(json, "iss"), tokens->issuer))
-		wrong = "its claim iss does not match --jwt-issuer";
+		wrong = "the token's claim iss does not match --jwt-issuer";
 	else if (!has_audience(field_of(json, "aud"), tokens->audience))
-		wrong = "its claim aud does not match --jwt-audience";
+		wrong = "the token's claim aud does not match --jwt-audience";
 	else if (!read_seconds(&out->until, field_of(json, "exp")) ||
 		 (from != NULL && !read_seconds(&out->from, from)))
-		wrong = "its claim exp or nbf is not a valid time";
+		wrong = "the token's claim exp or nbf is not a valid time";
 	else if (id == NULL || strlen(id) > OPERATOR_ID_MAX)
-		wrong = "it has no usable claim operator_id";
+		wrong = "the token has no usable claim operator_id";
 	else
 		memcpy(out->operator_id, id, strlen(id) + 1);
 
@@ -233,18 +233,20 @@ static const char *check_header(struct tokens *tokens, const cJSON *header)
 	char name[16];
 
 	if (header == NULL)
-		return "it is not a signed JWT: expected three parts in "
+		return "the token is not a signed JWT: expected three parts in "
 		       "base64url, of 24 KB at most";
 	if (field_of(header, "crit") != NULL)
-		return "its header has crit, and no extension is known here";
+		return "the token's header has crit, but this service supports "
+		       "no extensions";
 	if (issuer_key_type(algorithm) != 0)
 		return NULL;
 
 	convert_printable(name, sizeof(name),
 		view_text(algorithm == NULL ? "(missing)" : algorithm));
 	snprintf(tokens->why, TOKEN_WHY,
-		"its alg %s is not known here; let the issuer sign with RS256, "
-		"PS256, ES256, HS256 or a longer form",
+		"the token's alg %s is not supported; configure the issuer to "
+		"sign with RS256, PS256, ES256, HS256, or their 384 or 512 "
+		"variants",
 		name);
 	return tokens->why;
 }
@@ -262,23 +264,25 @@ static bool fits(const struct issuer_key *key, const cJSON *header)
 /* Say why no key has verified a token that names this kid, or none. */
 static const char *explain_unsigned(struct tokens *tokens, const char *kid)
 {
-	const char *wrong = "the file has no such key; was it withdrawn, or is "
-			    "the file old?";
+	const char *wrong = "the file has no such key; check whether the key "
+			    "was withdrawn, or the file is out of date";
 	char name[KEY_NAME_SIZE];
 
 	if (kid == NULL)
-		return "no key of --jwt-keys has signed it";
+		return "no key of --jwt-keys has signed the token";
 
 	for (size_t i = 0; i < tokens->keys.count; i++) {
 		const struct issuer_key *key = &tokens->keys.keys[i];
 		if (key->kid != NULL && strcmp(key->kid, kid) == 0)
-			wrong = key->jwk == NULL ? key->wrong
-						 : "that key has not signed it";
+			wrong = key->jwk == NULL
+					? key->wrong
+					: "that key has not signed the token";
 	}
 
 	convert_printable(name, sizeof(name), view_text(kid));
 	snprintf(tokens->why, TOKEN_WHY,
-		"it names the key %s of --jwt-keys: %s", name, wrong);
+		"the token refers to the key %s of --jwt-keys: %s", name,
+		wrong);
 	return tokens->why;
 }
 
@@ -333,8 +337,8 @@ const char *tokens_verify(
 			return NULL;
 		*claims = read;
 	}
-	*why = now >= claims->until            ? "it has expired"
-	       : now + AHEAD_MS < claims->from ? "it is not valid yet"
+	*why = now >= claims->until            ? "the token has expired"
+	       : now + AHEAD_MS < claims->from ? "the token is not valid yet"
 					       : NULL;
 	return *why == NULL ? claims->operator_id : NULL;
 }

@@ -35,22 +35,20 @@ static void refuse_key(struct airway_request *request)
 	if (state_device(ledger_state(request->airway),
 		    &request->company->pair.key, &party, &key)) {
 		log_warn("key",
-			"the device of %s was removed, or has ended; give a "
-			"valid one to --company",
+			"the device key of %s was removed, or has expired; set "
+			"--company to a valid key",
 			request->company->id);
 		airway_refuse(request, HTTP_FORBIDDEN,
-			TEXT(request,
-				"this service signs with a device of this "
-				"company "
-				"that was removed, or has ended; ask a manager "
-				"of the "
-				"company to add a device for this service"));
+			TEXT(request, "this service signs with a device of "
+				      "this company that was removed, or has "
+				      "expired; ask a manager of the company "
+				      "to add a device for this service"));
 		return;
 	}
 
 	log_warn("key",
-		"the ledger does not have the key of %s; if it was replaced, "
-		"give the new one to --company",
+		"the ledger does not have the key of %s; if the key was "
+		"replaced, set --company to the new key",
 		request->company->id);
 	airway_refuse(request, HTTP_FORBIDDEN,
 		TEXT(request,
@@ -76,11 +74,10 @@ static bool check_key(struct airway_request *request)
 	const struct company *first = company_of(request->airway, key);
 	if (first != request->company)
 		airway_refuse(request, HTTP_FORBIDDEN,
-			TEXT(request, "this company has a key of the same "
-				      "party as %s; "
-				      "ask this service's administrator to "
-				      "name it with "
-				      "--user in place of --company"),
+			TEXT(request, "this company's key belongs to the same "
+				      "party as %s; ask this service's "
+				      "administrator to configure this company "
+				      "with --user instead of --company"),
 			first->id);
 	return first == request->company;
 }
@@ -184,8 +181,8 @@ time_ms dispatch_expire(struct airway *airway, time_ms now)
 			continue;
 		}
 		ledger_give_up(at, PERCH_ERR_TIMEOUT,
-			"no final block came in time; see perch-observer "
-			"--status");
+			"timed out waiting for a final block; see "
+			"perch-observer --status");
 		has_expired = true;
 	}
 

@@ -47,7 +47,7 @@ const struct keypair *identity_key(const struct airway *airway)
 
 static void change(struct airway *airway, size_t n, const char *why)
 {
-	log_warn("key", "the key of %s %s; connecting with that of %s",
+	log_warn("key", "the key of %s %s; connecting with the key of %s",
 		name_at(airway, airway->identity.index), why,
 		name_at(airway, n));
 	airway->identity.index = n;
@@ -80,7 +80,8 @@ static void follow_ledger(struct airway *airway)
 		return;
 	for (size_t n = 0; n < key_count(airway); n++) {
 		if (key_is_in_force(airway, &key_at(airway, n)->key)) {
-			change(airway, n, "is not on the ledger, or suspended");
+			change(airway, n,
+				"is not on the ledger, or is suspended");
 			return;
 		}
 	}
@@ -96,9 +97,9 @@ bool identity_refused(struct airway *airway)
 
 	if (++identity->refusals % key_count(airway) == 0) {
 		identity->paused_until = clock_monotonic() + ALL_REFUSED_MS;
-		log_error("key",
-			"the nodes admit no key of this service; ask the "
-			"authority to enrol that of --key or of a --company");
+		log_error("key", "the nodes admit no key of this service; ask "
+				 "the authority to enrol the key given in "
+				 "--key, or a key given in --company");
 	}
 	if (next == identity->index)
 		return false;

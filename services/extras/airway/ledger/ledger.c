@@ -53,11 +53,11 @@ void ledger_give_up(
 	log_warn("ledger", "a call has failed: %s", why);
 	airway_refuse(request, HTTP_SERVICE_UNAVAILABLE,
 		request->has_sent
-			? TEXT(request,
-				  "the outcome is unknown (%s); send the same "
-				  "request again: it takes effect only once")
-			: TEXT(request,
-				  "the ledger does not answer (%s); try again"),
+			? TEXT(request, "the outcome is unknown (%s); send the "
+					"same request again, which is safe "
+					"because it takes effect only once")
+			: TEXT(request, "the ledger does not respond (%s); try "
+					"again"),
 		perch_err_name(err));
 }
 

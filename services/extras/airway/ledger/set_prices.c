@@ -214,9 +214,9 @@ static struct tariff_row *find_row(struct airway_request *request,
 		return &tariff->rows[tariff->count++];
 	}
 	airway_refuse(request, HTTP_BAD_REQUEST,
-		TEXT(request,
-			"priceId: name a price that this API has set for this "
-			"port; perch-wallet set-price changes the others"));
+		TEXT(request, "priceId: specify a price that this API has set "
+			      "for this port; change other prices with "
+			      "perch-wallet set-price"));
 	return NULL;
 }
 
@@ -286,8 +286,9 @@ static bool check_overlaps(
 			airway_refuse(request, HTTP_CONFLICT,
 				TEXT(request,
 					"priceInfos: the ledger adds up "
-					"prices and has no priority; give "
-					"each one a time of its own"));
+					"overlapping prices, and does not "
+					"support priorities; give the prices "
+					"periods that do not overlap"));
 			return false;
 		}
 	}

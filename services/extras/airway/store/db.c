@@ -176,7 +176,8 @@ cJSON *db_read_row(sqlite3_stmt *statement)
 
 static void log_failure(const char *cause)
 {
-	log_error("database", "%s: %s; is its disk full or damaged?",
+	log_error("database",
+		"%s: %s; check whether the disk is full or damaged",
 		sqlite3_db_filename(db, "main"), cause);
 }
 
@@ -374,8 +375,8 @@ bool db_open(struct airway *airway, const char *directory, char *why)
 
 	if (mkdir(directory, 0700) != 0 && errno != EEXIST) {
 		snprintf(why, PERCH_WHY_MAX,
-			"%.150s: %s; create it, or name another one with "
-			"--data",
+			"%.150s: %s; create the directory, or specify another "
+			"with --data",
 			directory, strerror(errno));
 		return false;
 	}
@@ -395,8 +396,8 @@ bool db_open(struct airway *airway, const char *directory, char *why)
 		code = tables_add(db, airway);
 	if (code != SQLITE_OK)
 		snprintf(why, PERCH_WHY_MAX,
-			"%.150s: %s; check its owner and its disk, or restore "
-			"it from a backup",
+			"%.150s: %s; check the file's owner and the disk, or "
+			"restore the file from a backup",
 			path, sqlite3_errstr(code));
 	return code == SQLITE_OK;
 }

@@ -129,8 +129,8 @@ static int set_order(struct open_list *list, const cJSON *values)
 static void fail(struct airway_request *request, int code)
 {
 	log_error("database",
-		"cannot make a list: %s; is the disk of --data or of /var/tmp "
-		"full or damaged?",
+		"cannot make a list: %s; check whether the disk of --data or "
+		"of /var/tmp is full or damaged",
 		sqlite3_errstr(code));
 	airway_fail(request);
 }
@@ -240,8 +240,8 @@ static void open_list(
 		(code = set_order(list, request->values)) == SQLITE_ERROR)
 		airway_refuse(request, HTTP_BAD_REQUEST,
 			TEXT(request,
-				"sortColumns: name a field of the list's "
-				"elements for each number of sortOrders"));
+				"sortColumns: specify one field of the list's "
+				"elements for each number in sortOrders"));
 	else if (code != SQLITE_OK)
 		fail(request, code);
 }
@@ -395,15 +395,14 @@ void list_go_on(struct airway_request *request)
 
 	if (list->page == 0 && list->total > ROWS_MAX)
 		airway_refuse(request, HTTP_BAD_REQUEST,
-			TEXT(request,
-				"the list has more than %d elements; add a "
-				"filter, or ask for pages"),
+			TEXT(request, "the list has more than %d elements; add "
+				      "a filter, or request it in pages"),
 			ROWS_MAX);
 	else if (list->source != NULL && list->read > READ_ROWS_MAX)
 		airway_refuse(request, HTTP_BAD_REQUEST,
-			TEXT(request,
-				"the list would search more than %d elements; "
-				"name a port, a company or a shorter time"),
+			TEXT(request, "the list would search more than %d "
+				      "elements; specify a port, a company or "
+				      "a shorter period"),
 			READ_ROWS_MAX);
 	else if (code == SQLITE_ROW)
 		http_yield(&request->http);

@@ -195,13 +195,14 @@ static void log_failure(struct broker *b, int code)
 {
 	if (b->why[0] == '\0')
 		snprintf(b->why, sizeof(b->why), "%s",
-			code == MOSQ_ERR_KEEPALIVE ? "it is silent"
-						   : mosquitto_strerror(code));
+			code == MOSQ_ERR_KEEPALIVE
+				? "no response to the keep-alive"
+				: mosquitto_strerror(code));
 	if (strcmp(b->why, b->logged) != 0)
 		log_warn("mqtt",
-			"no link to the broker %s (%s); check that it runs, "
-			"and check mqtt-broker, mqtt-user, mqtt-password, "
-			"mqtt-ca, mqtt-cert and mqtt-key",
+			"no link to the broker %s (%s); check that the broker "
+			"is running, and check mqtt-broker, mqtt-user, "
+			"mqtt-password, mqtt-ca, mqtt-cert and mqtt-key",
 			b->address, b->why);
 	memcpy(b->logged, b->why, sizeof(b->logged));
 	b->why[0] = '\0';
@@ -309,7 +310,7 @@ static void set_user(struct broker *b, const struct options *options)
 	if (path != NULL) {
 		if (user == NULL)
 			options_refuse(options, "mqtt-user",
-				"is needed with a password");
+				"is required if mqtt-password is set");
 		if (!secret_may_send(options_text(options, "mqtt-broker")))
 			options_refuse(options, "mqtt-broker",
 				"mqtt:// would send the password to another "
@@ -343,11 +344,12 @@ static const char *tls_file(
 
 	if (file != NULL && !has_tls)
 		options_refuse(options, setting,
-			"needs TLS: let mqtt-broker begin with mqtts://");
+			"needs TLS; set mqtt-broker to an address that begins "
+			"with mqtts://");
 	if (file != NULL && access(file, R_OK) != 0)
 		options_refuse(options, setting,
-			"cannot read this file; name a readable file in the "
-			"format PEM");
+			"cannot read this file; specify a readable file in PEM "
+			"format");
 	return file;
 }
 
@@ -371,7 +373,8 @@ static void set_tls(
 			ca == NULL ? "/etc/ssl/certs" : NULL, certificate, key,
 			refuse_passphrase) != MOSQ_ERR_SUCCESS)
 		options_refuse(options, "mqtt-ca",
-			"name a readable file with certificates (PEM)");
+			"specify a readable file with certificates in PEM "
+			"format");
 }
 
 /* ---- the caller's side ---- */

@@ -34,8 +34,7 @@ enum {
 	{"mqtt-key", "FILE", "private key of --mqtt-cert in PEM, without a passphrase"}
 #define TELEMETRY_SETTING \
 	{"mqtt-telemetry", "TOPIC", \
-		"topic of the ports' telemetry. A level + stands for each " \
-		"port's id (default: dt/dadc/hitachi/droneport/information)", \
+		"topic of the ports' telemetry. A topic level that consists of + is a placeholder for each port's id (default: dt/dadc/hitachi/droneport/information)", \
 		"dt/dadc/hitachi/droneport/information"}
 /* clang-format on */
 

@@ -16,8 +16,9 @@
 /* These two faults can pass by themselves. */
 static const char no_name[] = N_("no address was found for this name; correct "
 				 "it, or give an address");
-static const char no_address[] = N_("this machine does not have this address; "
-				    "give one of its own, or [::] for all");
+static const char no_address[] =
+	N_("this machine does not have this address; give one of the machine's "
+	   "addresses, or [::] for all of them");
 
 struct bind_list {
 	struct ip ips[LISTENER_SOCKETS_MAX];
@@ -122,8 +123,9 @@ static void bind_ahead(
 	if (fd < 0)
 		return;
 	log_warn("listen",
-		"this machine does not have %s at present; if it never will, "
-		"give one of its addresses in place of the name",
+		"this machine does not have the address %s at present; if that "
+		"is permanent, give one of the machine's addresses instead of "
+		"the host name",
 		endpoint_print_bare(text, &at));
 	setsockopt(fd, IPPROTO_IP, IP_FREEBIND, &yes, sizeof(yes));
 	if (type == SOCK_STREAM)

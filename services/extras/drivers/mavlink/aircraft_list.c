@@ -29,9 +29,9 @@ static const char *read_serial(struct listed_aircraft *out,
 	if (err != ERR_OK)
 		return aircraft_id_advice(err, false);
 	if (aircraft_list_find(list, id.text) != NULL)
-		return "this aircraft is in the list twice; name it once";
+		return "this aircraft is in the list twice; list it only once";
 	if (list->count == FLEET_VEHICLES_MAX)
-		return "too many aircraft; 64 aircraft at most";
+		return "too many aircraft; the limit is 64";
 	memcpy(out->serial, id.text, sizeof(id.text));
 	return NULL;
 }
@@ -147,13 +147,14 @@ static const char *find_clash(const struct listed_aircraft *one,
 {
 	if (one->has_key && earlier->has_key &&
 		memcmp(&one->key, &earlier->key, sizeof(one->key)) == 0)
-		return "another aircraft has the same key, and could send in "
-		       "its name; give each its own";
+		return "another aircraft has the same key, and could "
+		       "impersonate this aircraft; give each aircraft its own "
+		       "key";
 	if (one->listen.port != earlier->listen.port)
 		return NULL;
 	if (one->listen.port != 0)
-		return "another aircraft has the same port in listen; give "
-		       "each its own";
+		return "another aircraft has the same UDP port in listen; give "
+		       "each aircraft its own port";
 	if (!earlier->has_key && one->system == earlier->system)
 		return "an aircraft of mavlink-vehicles has the same system id "
 		       "and no key; add listen, or set mavlink-key";
@@ -170,12 +171,13 @@ static const char *add_section(struct aircraft_list *list,
 		why == NULL && field != NULL; field = field->next)
 		why = read_field(&one, setup, field);
 	if (why == NULL && !one.has_key && one.listen.port == 0)
-		why = "nothing identifies this aircraft; add key or listen "
-		      "below it, indented by four spaces";
+		why = "nothing identifies this aircraft; add the setting key "
+		      "or listen below its name, indented by four spaces";
 	if (why == NULL && !one.has_key && !ip_is_loopback(one.listen.ip) &&
 		ip_is_any(one.from))
-		why = "any machine could send as this aircraft; add key, or "
-		      "add from with the aircraft's IP address";
+		why = "any machine could impersonate this aircraft; add the "
+		      "setting key, or the setting from with the aircraft's IP "
+		      "address";
 	for (size_t i = 0; why == NULL && i < list->count; i++)
 		why = find_clash(&one, &list->items[i]);
 

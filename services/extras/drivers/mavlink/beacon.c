@@ -21,8 +21,8 @@ void beacon_open(struct beacon *beacon, const struct driver_setup *setup,
 	/* A router may pass one computer's heartbeats to its standby. */
 	if (beacon->system == own)
 		options_refuse(setup->options, setting,
-			"is this controller's own system id; give the beacon "
-			"another one");
+			"is this controller's own system id; give the beacon a "
+			"different system id");
 }
 
 bool beacon_is_silent(const struct beacon *beacon, time_ms now)
@@ -38,9 +38,9 @@ void beacon_poll(struct beacon *beacon, time_ms now)
 
 	if (is_missed && !beacon->is_missed)
 		log_warn("mavlink",
-			"neither the beacon (system %u) nor an aircraft was "
-			"heard for %d s, so the port is not ready. Check the "
-			"radio, its router and the beacon",
+			"no message from the beacon (system %u) or an aircraft "
+			"has arrived for %d s, so the port is not ready. Check "
+			"the radio, its router and the beacon",
 			beacon->system, BEACON_SILENT_MS / 1000);
 	if (!is_missed && beacon->is_missed)
 		log_info("mavlink", "the radio works again");

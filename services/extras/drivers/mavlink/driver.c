@@ -21,31 +21,32 @@
 
 static const struct setting settings[] = {
 	{"mavlink-listen", "HOST:PORT",
-		"mavlink: UDP address to which the aircraft send, like "
-		"[::]:14560 for all of IPv4 and IPv6 (default: "
-		"127.0.0.1:14560, which only this machine reaches; with "
+		"mavlink: UDP address on which to receive the aircraft's "
+		"messages, like [::]:14560 for all of IPv4 and IPv6 (default: "
+		"127.0.0.1:14560, which only this machine can reach; with "
 		"mavlink-vehicles, port 14550)"},
 	{"mavlink-aircraft", "FILE",
-		"mavlink: file of the aircraft, each with its own key or UDP "
-		"port. A change needs no restart"},
+		"mavlink: file that lists the aircraft, each with its own key "
+		"or UDP port. Changes take effect without a restart"},
 	{"mavlink-key", "FILE",
-		"mavlink: file with the passphrase of the signatures, or with "
-		"their key as 64 hex digits. With it, unsigned messages of "
-		"--mavlink-vehicles are ignored"},
+		"mavlink: file with the signing passphrase, or with the "
+		"signing key as 64 hex digits. If this option is set, unsigned "
+		"messages from the aircraft in --mavlink-vehicles are ignored"},
 	{"mavlink-system", "ID",
 		"mavlink: system id of this controller, 1 to 255, as in PX4's "
 		"COM_ARM_AUTH_ID (default: 10)",
 		"10"},
 	{"mavlink-vehicles", "LIST",
-		"mavlink: the aircraft, each as system id, serial number and "
-		"optionally its own pad, like 1:JA01XY:A,2:JA02XY"},
+		"mavlink: list of aircraft, each as system id, serial number "
+		"and optionally its home pad, like 1:JA01XY:A,2:JA02XY"},
 	{"mavlink-radius", "M",
 		"mavlink: distance up to which an aircraft counts as on the "
 		"pad, in metres (default: 5)",
 		"5"},
 	{"mavlink-beacon", "ID",
-		"mavlink: system id of a sender that is always on. While "
-		"neither it nor an aircraft is heard, the port is not ready"},
+		"mavlink: system id of a beacon, which is a transmitter that "
+		"is always on. While the controller receives messages from "
+		"neither the beacon nor an aircraft, the port is not ready"},
 	{0},
 };
 

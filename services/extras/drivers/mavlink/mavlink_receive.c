@@ -45,36 +45,38 @@ static void log_fault(const struct vehicle *vehicle,
 	if (fault == CLAIM_UNSIGNED)
 		log_warn("mavlink",
 			"messages of %s from %s have no valid signature, so "
-			"they are ignored. If it is really there, give its "
-			"autopilot the key that this port has for it. If it is "
-			"another aircraft, list that in the file of "
-			"mavlink-aircraft",
+			"they are ignored. If the sender really is this "
+			"aircraft, give its autopilot the key that this port "
+			"has for the aircraft. If the sender is another "
+			"aircraft, add that aircraft to the mavlink-aircraft "
+			"file",
 			vehicle->aircraft, address_text(address, from));
 	else if (fault == CLAIM_LATE)
 		log_warn("mavlink",
 			"messages of %s from %s were signed more than a minute "
-			"ago, over 2 s before those of its other link, or "
-			"before this controller had its key, so they are "
-			"ignored. Let the sender receive this controller's "
-			"heartbeat, from which it takes the time, or read its "
-			"clock for each signature. If it does, a clock is "
+			"ago, more than 2 s before the messages on the "
+			"aircraft's other link, or before this controller had "
+			"the aircraft's key, so they are ignored. The sender "
+			"must either receive this controller's heartbeat, from "
+			"which it takes the time, or read its clock for each "
+			"signature. If the sender already does so, a clock is "
 			"wrong, or this is a replay attack",
 			vehicle->aircraft, address_text(address, from));
 	else if (fault == CLAIM_REPEATED)
 		log_warn("mavlink",
 			"signatures of %s from %s have a timestamp that is not "
-			"later than the one before, so these messages are "
-			"ignored. The sender must raise the timestamp with "
-			"each message, and use a single route. If it does, "
-			"this is a replay attack",
+			"later than the previous timestamp, so these messages "
+			"are ignored. The sender must increase the timestamp "
+			"with each message, and use a single route. If the "
+			"sender already does so, this is a replay attack",
 			vehicle->aircraft, address_text(address, from));
 	else if (fault == CLAIM_DISPUTED)
 		log_warn("mavlink",
-			"%s and %s both send as %s (system id %u), so every "
-			"pad on which it could be is unknown. Give each "
-			"aircraft a single link, and its own key or port in "
-			"the file of mavlink-aircraft. Only a key keeps a "
-			"stranger out",
+			"%s and %s both send as %s (system id %u), so the "
+			"state of every pad on which that aircraft could be is "
+			"unknown. Give each aircraft a single link, and its "
+			"own key or UDP port in the mavlink-aircraft file. "
+			"Only a key protects against unauthenticated senders",
 			address_text(address, &senders->last[0].address),
 			address_text(other, &senders->last[1].address),
 			vehicle->aircraft, vehicle->system);
@@ -167,9 +169,9 @@ static void log_unknown(struct mav *mav, const struct reception *in)
 	mav->unknown_at = mav->lookout.fleet.now;
 	log_info("mavlink",
 		"messages of system %u from %s match no listed aircraft, so "
-		"they are ignored. To serve it, list it in the file of "
-		"mavlink-aircraft, with this system id and its key, or its "
-		"port and address",
+		"they are ignored. To serve this aircraft, add it to the "
+		"mavlink-aircraft file, with this system id and either its "
+		"key, or its UDP port and address",
 		in->frame.system, address_text(address, &in->from.remote));
 }
 

@@ -124,8 +124,8 @@ static void log_notes(
 	if ((contact->notes & LOOKOUT_CUT_SHORT) != 0)
 		log_warn("mavlink",
 			"a HEARTBEAT of %s lacks system_status and "
-			"mavlink_version, so it counts as armed. Let its "
-			"autopilot fill in all fields",
+			"mavlink_version, so the aircraft is treated as armed. "
+			"Configure its autopilot to fill in all fields",
 			aircraft);
 
 	if ((contact->notes & LOOKOUT_ARDUPILOT) != 0)
@@ -141,8 +141,9 @@ static void log_notes(
 	if ((contact->notes & LOOKOUT_NO_REPORTS) != 0)
 		log_warn("mavlink",
 			"%s does not report whether it is on the ground, so "
-			"its pad is unknown. Let its autopilot send "
-			"EXTENDED_SYS_STATE to this controller every second",
+			"the state of its pad is unknown. Configure its "
+			"autopilot to send EXTENDED_SYS_STATE to this "
+			"controller every second",
 			aircraft);
 
 	if ((contact->notes & LOOKOUT_FAILSAFE) != 0)
@@ -155,16 +156,15 @@ static void log_notes(
 	if ((contact->notes & LOOKOUT_LANDS_UNCLEARED) != 0)
 		log_warn("mavlink",
 			"%s is landing on a pad without a clearance. Keep the "
-			"pad "
-			"free, and tell its pilot to break off",
+			"pad free, and tell the pilot to abort the landing",
 			aircraft);
 
 	if ((contact->notes & LOOKOUT_REPORTS_REFUSED) != 0)
 		log_warn("mavlink",
 			"%s has refused the request for reports (result %u: "
-			"%s). Let its "
-			"autopilot send EXTENDED_SYS_STATE and "
-			"GLOBAL_POSITION_INT to this controller every second",
+			"%s). Configure its autopilot to send "
+			"EXTENDED_SYS_STATE and GLOBAL_POSITION_INT to this "
+			"controller every second",
 			aircraft, contact->refusal,
 			result_name(contact->refusal));
 }

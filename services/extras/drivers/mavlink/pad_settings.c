@@ -16,12 +16,13 @@ static void check_distance(const struct fleet *fleet,
 		if ((others >> i & 1) != 0 && fleet->pads[i].has_position &&
 			distance <= 2 * fleet->radius)
 			log_warn("mavlink",
-				"pads %s and %s are %.1f m apart, so positions "
-				"cannot tell them apart: neither is empty "
-				"while an aircraft stands within %g m of both. "
-				"If your aircraft land and measure more "
-				"exactly, set mavlink-radius below half that "
-				"distance",
+				"pads %s and %s are %.1f m apart, so reported "
+				"positions cannot distinguish them: neither "
+				"pad counts as empty while an aircraft stands "
+				"within %g m of both. If your aircraft land "
+				"and report their positions accurately enough, "
+				"set mavlink-radius to less than half the "
+				"distance between the pads",
 				setup->pads[i], setup->pads[pad], distance,
 				fleet->radius);
 	}
@@ -48,10 +49,10 @@ static void log_position(const struct driver_setup *setup, size_t pad)
 			at.latitude / 1e7, at.longitude / 1e7);
 	else if (!setup->lacks_ledger)
 		log_warn("mavlink",
-			"pad %s has no position, so only clearances show who "
-			"is on it, and no mission can use it. The port's owner "
-			"runs: perch-wallet set-pad --port %s --pad %s --at "
-			"LAT,LON --elevation METRES",
+			"pad %s has no position, so only clearances show which "
+			"aircraft is on the pad, and no mission can use it. "
+			"The port's owner must run: perch-wallet set-pad "
+			"--port %s --pad %s --at LAT,LON --elevation METRES",
 			setup->pads[pad], setup->port, setup->pads[pad]);
 }
 

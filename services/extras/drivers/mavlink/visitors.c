@@ -133,8 +133,9 @@ static int open_socket(const struct listed_aircraft *listed, bool logs_faults)
 	int fd = ip_bind(listed->listen.ip, listed->listen.port, SOCK_DGRAM);
 	if (fd < 0 && logs_faults)
 		log_warn("mavlink",
-			"%s is not served until %s can be opened (%s). Give it "
-			"a free port at an address of this machine",
+			"%s is not served until %s can be opened (%s). Give "
+			"the aircraft a free UDP port at an address of this "
+			"machine",
 			listed->serial, address, strerror(errno));
 	if (fd < 0)
 		return -1;
@@ -158,9 +159,10 @@ static void add(
 	if (vehicle == NULL) {
 		if (logs_faults)
 			log_warn("mavlink",
-				"%s is not served yet: removed aircraft that "
-				"may be on a pad count towards the limit of "
-				"%d. Report their pads with perch-wallet "
+				"%s is not served yet: aircraft that were "
+				"removed from the list, but may still be on a "
+				"pad, count towards the limit of %d. If their "
+				"pads are empty, report that with perch-wallet "
 				"vacated",
 				listed->serial, FLEET_VEHICLES_MAX);
 		close_link(&link);
@@ -217,7 +219,7 @@ static enum err read_text(struct view *out, char why[ZPL_WHY],
 	if (out->size == 0 && list->count > list->fixed_count) {
 		snprintf(why, ZPL_WHY,
 			"%.120s has become empty; to remove all aircraft, "
-			"write a # into it",
+			"write a line with only # into the file",
 			path);
 		return ERR_CONFIG;
 	}
@@ -288,9 +290,9 @@ void visitors_log_unlisted(
 		if (r->height > logged_height)
 			log_warn("mavlink",
 				"%s has booked pad %s, but is not listed, so "
-				"it will get no clearance. Add it to the file "
-				"of mavlink-aircraft, or ask its operator to "
-				"cancel",
+				"it will get no clearance. Add the aircraft to "
+				"the mavlink-aircraft file, or ask its "
+				"operator to cancel",
 				r->aircraft, r->pad);
 		if (r->height > mav->logged_height)
 			mav->logged_height = r->height;
@@ -314,17 +316,17 @@ static void listen_on(struct mav *mav)
 	if (mav->list.fixed_count > 0 && !mav->list.items[0].has_key &&
 		mav->listener.is_public)
 		options_refuse(options, "mavlink-listen",
-			"without a signature, any machine could send as an "
+			"without a signature, any machine could impersonate an "
 			"aircraft of mavlink-vehicles; set mavlink-key, or "
-			"list "
-			"the aircraft with listen and from in the file of "
-			"mavlink-aircraft");
+			"list the aircraft in the mavlink-aircraft file, with "
+			"the settings listen and from");
 	if (endpoint_parse_bare(&at, view_text(mav->listener.address),
 		    ENDPOINT_LISTEN) == NULL &&
 		at.port == GROUND_STATION_PORT)
-		log_warn("mavlink", "a ground station on this machine needs "
-				    "port 14550. Set mavlink-listen to port "
-				    "14560, and let the aircraft send there");
+		log_warn("mavlink",
+			"a ground station on this machine needs port 14550. "
+			"Set mavlink-listen to port 14560, and configure the "
+			"aircraft to send to that port");
 }
 
 void visitors_open(struct mav *mav)
@@ -335,8 +337,8 @@ void visitors_open(struct mav *mav)
 		read_file(mav, mav->file.path, true);
 	else if (mav->list.count == 0)
 		options_refuse(mav->setup.options, "mavlink-vehicles",
-			"list the aircraft, like 1:JA01XY:A, or name a file of "
-			"them in mavlink-aircraft");
+			"list the aircraft, like 1:JA01XY:A, or set "
+			"mavlink-aircraft to a file that lists them");
 
 	listen_on(mav);
 	add_missing(mav, true);

@@ -202,8 +202,8 @@ static bool starts_at(struct mqtt *m, size_t pad,
 		from->ignored_at = m->now;
 		log_warn("dji",
 			"%s takes no task from %s, because that flight starts "
-			"at "
-			"%s/%s; if the dock stands there, correct \"docks\"",
+			"at %s/%s; if the sending dock is located there, "
+			"correct \"docks\" in the file of --dji",
 			dock->serial, from->serial, origin->port, origin->pad);
 	}
 	return false;
@@ -701,8 +701,8 @@ static void warn_of_silence(struct mqtt *m, size_t pad)
 	aircraft->missed_at = m->now;
 	log_warn("dji",
 		"%s reports no mode_code, so it may land at %s without a "
-		"clearance; check its radio link, and let this user read "
-		"thing/product/%s/osd",
+		"clearance; check the aircraft's radio link, and give the MQTT "
+		"user read access to thing/product/%s/osd",
 		dock->landing_aircraft, dock->serial, aircraft->serial);
 }
 

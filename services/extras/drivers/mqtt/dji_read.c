@@ -63,8 +63,9 @@ void dji_note_unclear(const struct mqtt *m, struct dji_dock *dock,
 
 	if (!mqtt_is_recent(m, dock->unclear_at, DIALECT_FRESH_MS))
 		log_warn("dji",
-			"%s reports a value of %s that is not understood; read "
-			"the message at the broker, and ask DJI what it means",
+			"%s reports an unrecognised value of %s; inspect the "
+			"message at the broker, and ask DJI what the value "
+			"means",
 			dock->serial, reader->unclear);
 	dock->unclear = reader->unclear;
 	dock->unclear_at = m->now;

@@ -78,7 +78,8 @@ static void add_dock(struct mqtt *m, const char *serial)
 		return;
 	if (!mqtt_is_id(serial) || dji->count == DJI_DOCKS_MAX)
 		driver_refuse(&m->setup, "dji", serial,
-			"name up to 80 other docks, each by its serial number");
+			"specify up to 80 other docks, each by its serial "
+			"number");
 	snprintf(
 		dji->docks[dji->count++].serial, DIALECT_ID_SIZE, "%s", serial);
 }
@@ -107,8 +108,8 @@ void dji_read_settings(struct mqtt *m)
 
 	if (path == NULL)
 		options_refuse(m->setup.options, "dji",
-			"name the file with the routes; "
-			"run/docs/extras/drivers/dji.md shows one");
+			"specify the file with the routes; "
+			"run/docs/extras/drivers/dji.md has an example");
 	dji->settings = read_file(&m->setup, path);
 	check_fields(&m->setup, dji->settings);
 
@@ -124,8 +125,9 @@ void dji_read_settings(struct mqtt *m)
 		if (message_text(item, "url")[0] == '\0' ||
 			message_text(item, "fingerprint")[0] == '\0')
 			driver_refuse(&m->setup, "dji", item->string,
-				"a route needs the url of its KMZ file, and "
-				"its MD5 as fingerprint");
+				"a route needs the fields url (the URL of its "
+				"KMZ file) and fingerprint (the MD5 hash of "
+				"that file)");
 	}
 }
 

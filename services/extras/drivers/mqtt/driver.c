@@ -57,7 +57,7 @@ static void read_device(struct mqtt *m, const char *item)
 		if (strcmp(m->pads[i].device, item + size) == 0 ||
 			strcmp(m->setup.pads[i], name) == 0)
 			driver_refuse(&m->setup, "mqtt-devices", item,
-				"name each pad and each device once");
+				"specify each pad and each device only once");
 	}
 
 	memcpy(m->setup.pads[pad], name, sizeof(name));
@@ -77,9 +77,9 @@ static void mqtt_add_pads(
 		m->served[i] = driver_pad(&m->setup, setup->pads[i]);
 		if (m->served[i] < 0)
 			log_warn("mqtt",
-				"pad %s has no device, so it is unknown. Add "
-				"it to mqtt-devices, like %s:DOCK2, and "
-				"restart the controller",
+				"pad %s has no device, so its state is "
+				"unknown. Add the pad to mqtt-devices, like "
+				"%s:DOCK2, and restart the controller",
 				setup->pads[i], setup->pads[i]);
 	}
 }
@@ -160,8 +160,9 @@ static bool mqtt_open_to_hold(
 	if (!m->only_holds)
 		return false;
 
-	log_info("mqtt", "an aircraft may be on its way; it is told to hover "
-			 "until this controller is in service and clears it");
+	log_info("mqtt",
+		"an aircraft may be on its way; it will be ordered to hover "
+		"until this controller is in service and clears it");
 	connect_devices(m, setup);
 	return true;
 }
@@ -303,9 +304,10 @@ static bool take_press(struct mqtt *m, const struct broker_message *message)
 		m->pads[i].pressed_at = m->now;
 		if (message->is_retained)
 			log_warn("mqtt",
-				"a retained message on %s stops pad %s at each "
-				"connection to the broker. Delete it with "
-				"mosquitto_pub -r -n, and release the stop",
+				"a retained message on %s stops pad %s "
+				"whenever the controller connects to the "
+				"broker. Delete the message with mosquitto_pub "
+				"-r -n, and release the stop",
 				message->topic, m->setup.pads[i]);
 		return true;
 	}
@@ -413,8 +415,8 @@ static void mqtt_poll(void *self, time_ms now)
 
 		if (is_over && m->pads[i].is_permitted)
 			log_warn("mqtt",
-				"pad %s has not seen %s %s while it was "
-				"permitted; check where the aircraft is",
+				"pad %s did not detect %s %s while the order "
+				"was valid; check where the aircraft is",
 				m->setup.pads[i], order->aircraft,
 				order->is_arrival ? "land" : "take off");
 		if (is_over || is_set_back || claim_has_rival(m, i))
@@ -612,8 +614,9 @@ static void mqtt_list_aircraft(const void *self, struct aircraft_tags *out)
 static const struct setting settings[] = {
 	{"dialect", "NAME", "mqtt: protocol of the devices: iso5491 or dji"},
 	{"mqtt-devices", "LIST",
-		"mqtt: each pad's device, like A:7CTDM5900B3X1B,B:...; a "
-		"dock's serial number, or a port's dronePortId"},
+		"mqtt: the device of each pad, like A:7CTDM5900B3X1B,B:...; a "
+		"device is identified by a dock's serial number, or by a "
+		"port's dronePortId"},
 	BROKER_SETTINGS,
 	TELEMETRY_SETTING,
 	{"iso5491-operator", "ID", "iso5491: the operator's id in the topics"},

@@ -601,7 +601,8 @@ static void iso_open(struct mqtt *m)
 	for (size_t i = 0; i < sizeof(needed) / sizeof(needed[0]); i++) {
 		if (options_text(options, needed[i]) == NULL)
 			options_refuse(options, needed[i],
-				"is needed; ask the maker of the port");
+				"is required; ask the manufacturer of the port "
+				"for the value");
 	}
 
 	/* The port must not take a new command for one of the last process. */

@@ -296,7 +296,7 @@ static const char *check_tx(
 	struct receipt receipt;
 
 	if (left <= 0 || left > TX_VALID_MS_MAX)
-		return "it has expired";
+		return "the token has expired";
 	if (twin && twin->final && (time_ms)twin->view.body.valid_until > now)
 		return "its id was used before";
 	if (receipt_decode(&receipt, block->receipts[index]) != ERR_OK)

@@ -86,9 +86,9 @@ bool access_check_state(struct http_request *request)
 	if (has_state(web_of(request)))
 		return true;
 	web_refuse(request, HTTP_SERVICE_UNAVAILABLE, "behind",
-		"this server has not got the present state from the nodes yet, "
-		"so it cannot tell which keys are enrolled; ask again in a "
-		"second");
+		"this server has not received the current state from the nodes "
+		"yet, so it cannot check which keys are enrolled; try again in "
+		"a second");
 	return false;
 }
 
@@ -163,9 +163,9 @@ bool access_check(struct http_request *request)
 
 	if (!read_token(request, &key))
 		access_refuse(request,
-			"this network is closed, and the request has no token "
-			"that is valid now; load the page again, or sign in as "
-			"`perch-wallet sign-in --help` shows");
+			"this network is closed to anonymous readers, and the "
+			"request has no valid token; reload the page, or sign "
+			"in as described in `perch-wallet sign-in --help`");
 	else if (has_state(web_of(request)) &&
 		 access_locks_out(web_of(request), &key))
 		access_refuse(request, SUSPENSION_TEXT);

@@ -171,8 +171,8 @@ static void fail(struct archive_reader *reader, enum perch_err err)
 	memset(reader, 0, sizeof(*reader));
 	web_refuse(request, is_gone ? HTTP_GONE : HTTP_GATEWAY_TIMEOUT,
 		is_gone ? "not_found" : perch_err_name(err), "%s",
-		is_gone ? "no node that answers has this block any more; ask "
-			  "for a later one, or when all nodes are up"
+		is_gone ? "no node that responds still has this block; request "
+			  "a later block, or try again when all nodes are up"
 			: perch_err_text(err));
 }
 

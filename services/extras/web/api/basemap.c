@@ -89,8 +89,8 @@ static void check_tiles(
 		options_refuse(options, "tiles", "use 512 bytes at most");
 	if (origin_size(tiles) == 0)
 		options_refuse(options, "tiles",
-			"name one server, in lower case and without {s}, like "
-			"https://tile.example.com/{z}/{x}/{y}.png");
+			"specify a single server, in lower case and without "
+			"{s}, like https://tile.example.com/{z}/{x}/{y}.png");
 	if (!has_placeholders(tiles))
 		options_refuse(options, "tiles",
 			"use {z}, {x} and {y} once each, and no other "
@@ -98,8 +98,8 @@ static void check_tiles(
 
 	if (credit == NULL || credit[0] == '\0')
 		options_refuse(options, "tiles",
-			"it needs --tiles-credit, too; the tile server's terms "
-			"have that text");
+			"this option also needs --tiles-credit; the tile "
+			"server's terms of use state the required text");
 	else if (strlen(credit) > BASEMAP_TEXT_MAX)
 		options_refuse(
 			options, "tiles-credit", "use 512 bytes at most");
@@ -118,8 +118,8 @@ void basemap_open(struct options *options)
 		json_text(json, "tiles", tiles);
 		json_text(json, "credit", credit);
 	} else if (credit != NULL) {
-		options_refuse(
-			options, "tiles-credit", "it needs --tiles, too");
+		options_refuse(options, "tiles-credit",
+			"this option also needs --tiles");
 	}
 
 	json_bool(json, "has_leaflet",

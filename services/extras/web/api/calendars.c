@@ -20,8 +20,8 @@ static bool check_reader(
 		own == party)
 		return true;
 	web_refuse(request, HTTP_FORBIDDEN, "role",
-		"only an operator's own keys get the address of its calendar; "
-		"sign in with one of them");
+		"only an operator's own keys can request the address of its "
+		"calendar; sign in with one of those keys");
 	return false;
 }
 

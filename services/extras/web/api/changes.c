@@ -218,8 +218,8 @@ static void serve_changes(struct http_request *request)
 		return;
 	if (search.from == 0 || set.count == 0) {
 		web_refuse(request, HTTP_BAD_REQUEST, "parameter",
-			"expected `port`, and `from`: the height of the first "
-			"block, 1 or more");
+			"expected the parameters `port` and `from`; `from` is "
+			"the height of the first block, 1 or more");
 		return;
 	}
 

@@ -88,19 +88,21 @@ static void serve_demo(struct http_request *request)
 
 	if (!has_token(request))
 		web_refuse(request, HTTP_FORBIDDEN, "role",
-			"only a demo cluster can be changed here, with the "
-			"address that the launcher has printed");
+			"only a demo cluster can be controlled here, and only "
+			"through the address that the launcher has printed");
 	else if (names < 0)
 		web_refuse(request, HTTP_NOT_FOUND, "not_found",
 			"unknown command; expected cut, heal, key, kill, stop "
 			"or restart");
 	else if ((names > 0 && count == 0) || (names > 1 && !is_name(b)))
 		web_refuse(request, HTTP_BAD_REQUEST, "parameter",
-			"a%s: name a node, or use all; a takes up to %d names",
+			"a%s: specify a node, or all; the parameter a accepts "
+			"up to %d names",
 			names > 1 ? " and b" : "", DEMO_NAMES_MAX);
 	else if (!control_start(&web->control, words))
 		web_refuse(request, HTTP_SERVICE_UNAVAILABLE, "busy",
-			"another command runs; try again when it has ended");
+			"another command is running; try again when it has "
+			"finished");
 	else
 		http_wait(web->controller = request);
 }

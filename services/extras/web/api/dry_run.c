@@ -39,8 +39,9 @@ static bool read_tx(struct http_request *request, struct tx_view *out,
 	if (tx_decode(&out->body, body) != ERR_OK || !tx_is_plain(out) ||
 		!tx_ops_are_canonical(out))
 		web_refuse(request, HTTP_BAD_REQUEST, "encoding",
-			"expected a `tx` of schemas/protocol.md without an "
-			"envelope, and no hidden character in its texts");
+			"expected a `tx` as defined in schemas/protocol.md, "
+			"without an envelope, and without hidden characters in "
+			"its texts");
 	else if (out->body.ops_count > ops_max)
 		web_refuse(request, HTTP_BAD_REQUEST, "length",
 			"a dry run takes %zu operations at most; split the "
@@ -150,10 +151,10 @@ static size_t read_series(
 			count == 1 && out[i].body.ops_count <= DRY_RUN_OPS_MAX;
 		if (!is_small && !only_books(&out[i].body)) {
 			web_refuse(request, HTTP_BAD_REQUEST, "parameter",
-				"a series takes only mode 0, with reserve, "
+				"a series accepts only mode 0, with reserve, "
 				"amend, extend, confirm, cancel, reassign, "
-				"split and join; send others in a single "
-				"transaction of %d operations at most",
+				"split and join; send other operations in a "
+				"single transaction of %d operations at most",
 				DRY_RUN_OPS_MAX);
 			return 0;
 		}

@@ -333,7 +333,8 @@ static void take_located(
 	if (!is_valid) {
 		web_refuse(request, HTTP_GATEWAY_TIMEOUT, "unreachable",
 			"no node has answered the search; check that the nodes "
-			"run, and that they have the release of this server");
+			"are running, and that they have the same release as "
+			"this server");
 		return;
 	}
 
@@ -540,7 +541,8 @@ static void serve_aircraft_log(struct http_request *request)
 		(cursor.size > 0 &&
 			perch_unhex(bytes, cursor.size, next) != PERCH_OK)) {
 		web_refuse(request, HTTP_BAD_REQUEST, "parameter",
-			"next: expected the `next` of the previous response");
+			"next: expected the value of `next` from the previous "
+			"response");
 		return;
 	}
 	if (!read_aircraft(request, &id) ||

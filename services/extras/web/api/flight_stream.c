@@ -179,8 +179,8 @@ static void serve_stream(struct http_request *request)
 		return;
 	if (!http_stream_has_room(request)) {
 		web_refuse(request, HTTP_SERVICE_UNAVAILABLE, "full",
-			"%d readers are connected; poll /api/v1/flights/ID, or "
-			"start another perch-web",
+			"%d readers are connected, which is the limit; poll "
+			"/api/v1/flights/ID, or start another perch-web",
 			STREAMS_MAX);
 		return;
 	}

@@ -173,7 +173,8 @@ static bool read_cursor(struct http_request *request, struct flight_cursor *out)
 	if (text == NULL || perch_unhex(out, sizeof(*out), text) == PERCH_OK)
 		return true;
 	web_refuse(request, HTTP_BAD_REQUEST, "parameter",
-		"after: expected the `next` of the previous response");
+		"after: expected the value of `next` from the previous "
+		"response");
 	return false;
 }
 

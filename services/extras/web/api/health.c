@@ -43,8 +43,9 @@ static void check_progress(
 			quorum.needed, quorum.up);
 	else if (monitor_is_leaderless(monitor, LEADER_MS))
 		http_health_fail(health, "leader",
-			"no node leads, so nothing becomes final; check the "
-			"network between the nodes, and their clocks");
+			"no node is the leader, so nothing becomes final; "
+			"check the network between the nodes, and their "
+			"clocks");
 	else if (progress_is_stalled(&monitor->model))
 		http_health_fail(health, "stalled", PROGRESS_STALLED_TEXT);
 }

@@ -248,8 +248,8 @@ static const struct family node_families[NODE_FAMILIES] = {
 	[NODE_UP] = {"perch_node_up", "gauge",
 		"1 if the node reports its status to perch-web, otherwise 0."},
 	[NODE_DOUBLE_SIGNINGS] = {"perch_node_double_signings", "gauge",
-		"Proved cases in which the node signed two blocks of one "
-		"height."},
+		"Number of proved cases in which the node signed two different "
+		"blocks at the same height."},
 	[NODE_TERM] = {"perch_node_term", "gauge",
 		"Election term of the node. With the engine bft: the voting "
 		"round of the next block."},
@@ -447,8 +447,8 @@ static void put_network(FILE *out, const struct web *web)
 		(double)quorum.needed);
 
 	put_single(out, "perch_stalled_seconds", "gauge",
-		"Seconds for which transactions have waited at more than "
-		"max-faulty voters without a new final block.",
+		"Seconds without a new final block during which transactions "
+		"have been waiting at more than max-faulty voters.",
 		(double)monitor->model.stalled_ms / 1000);
 	put_single(out, "perch_contradictions_total", "counter",
 		"Contradictions between final blocks or state roots. Always 0 "
@@ -473,16 +473,16 @@ static void put_network(FILE *out, const struct web *web)
 		"and executed.",
 		(double)chain_tip(web->replay.chain).height);
 	put_single(out, "perch_state_age_seconds", "gauge",
-		"Seconds for which perch-web has lacked final blocks, or has "
-		"reached no node.",
+		"Seconds for which perch-web has been missing final blocks, or "
+		"has been unable to reach any node.",
 		freshness_age(&web->freshness, &web->monitor));
 }
 
 static void put_limits(FILE *out, const struct state *state)
 {
 	static const struct family limit = {"perch_limit", "gauge",
-		"The network's limit of live reservations, ports or operators. "
-		"The label `of` says which."};
+		"The network's limit on the number of live reservations, ports "
+		"or operators. The label `of` identifies the limit."};
 	static const struct family taken = {"perch_limit_taken", "gauge",
 		"Current number of live reservations, ports or operators. "
 		"Compare it with perch_limit."};
@@ -578,9 +578,10 @@ static void put_readiness(
 		"1 for each port that cannot land an aircraft. The label cause "
 		"is silent, ledger, clock, key, disk, pads, waiting or other."};
 	static const struct family all = {"perch_ports", "gauge",
-		"Number of ports, by readiness: ready, a cause of "
-		"perch_port_unready, or unknown if a port sends the nodes no "
-		"heartbeats, is suspended, or too few nodes answer."};
+		"Number of ports, by readiness: ready, one of the causes of "
+		"perch_port_unready, or unknown. The readiness is unknown if a "
+		"port sends no heartbeats to the nodes or is suspended, or if "
+		"too few nodes respond."};
 	size_t counts[READINESS_STATES] = {0};
 
 	put_family(out, &unready);
@@ -605,13 +606,14 @@ static void put_ports(FILE *out, const struct web *web)
 		"1 for each port whose standby controller is waiting."};
 	static const struct family second = {"perch_port_second_controller",
 		"gauge",
-		"1 for each port with a second controller that is no standby."};
+		"1 for each port that has a second controller that is not a "
+		"standby."};
 	static const struct family waits = {"perch_landing_wait_seconds",
 		"gauge",
 		"Longest wait in seconds, for each port at which an aircraft "
 		"waits in the air. A wait begins with a request to land, an "
 		"emergency or a lost slot, and lasts until the aircraft is "
-		"cleared or down."};
+		"cleared or has landed."};
 	size_t count = state_port_count(web->replay.state);
 	struct port_numbers *ports = calloc(count + 1, sizeof(*ports));
 

@@ -108,8 +108,8 @@ static void serve_page(struct http_request *request)
 
 	if (file == NULL) {
 		web_refuse(request, HTTP_NOT_FOUND, "not_found",
-			"nothing is here; the page is at / and the "
-			"description of the API at /openapi.yaml");
+			"nothing is at this path; the page is at /, and the "
+			"description of the API is at /openapi.yaml");
 		return;
 	}
 
@@ -170,9 +170,9 @@ static void serve_shared(struct http_request *request, const char *name,
 	char *bytes = read_shared(name, &size);
 	if (bytes == NULL) {
 		web_refuse(request, HTTP_NOT_FOUND, "not_found",
-			"perch-web cannot read ../share/perch/%s beside its "
-			"program; %s builds this file, and no restart is "
-			"needed",
+			"perch-web cannot read ../share/perch/%s (relative to "
+			"its executable); %s builds this file, and no restart "
+			"is needed",
 			name, script);
 		return;
 	}

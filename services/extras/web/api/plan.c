@@ -307,13 +307,13 @@ static void serve_plan(struct http_request *request)
 		await_long_turn(request);
 	else if (err == ERR_FULL)
 		web_refuse(request, HTTP_CONTENT_TOO_LARGE, "too_large",
-			"the plan takes more work than this server gives one "
-			"request; plan fewer flights or days at a time, or use "
-			"perch-wallet");
+			"the plan takes more work than this server allows for "
+			"one request; plan fewer flights or days at a time, or "
+			"use perch-wallet");
 	else
 		web_refuse(request, HTTP_BAD_REQUEST, "parameter",
-			"no operation can have the plan's values; check the "
-			"request's names and times");
+			"the plan contains values that are not valid in an "
+			"operation; check the request's names and times");
 }
 
 const struct web_route routes_plan[] = {

@@ -364,7 +364,8 @@ static bool read_change(struct http_request *request, struct tx_view *out)
 
 	web_refuse(request, HTTP_BAD_REQUEST, "encoding",
 		"a preview takes one close_pad, open_pad, set_hours, set_price "
-		"or set_holidays; /api/v1/simulate-series takes others");
+		"or set_holidays operation; use /api/v1/simulate-series for "
+		"other operations");
 	return false;
 }
 

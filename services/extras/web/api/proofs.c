@@ -87,8 +87,8 @@ void proofs_take(struct web *web, const struct perch_event *event)
 				event->certified->size));
 	else if (event->err == PERCH_ERR_NOT_FOUND)
 		web_refuse(request, HTTP_NOT_FOUND, "not_found",
-			"no node that answers has this block; ask again when a "
-			"node that keeps old blocks is up");
+			"no node that responds has this block; ask again when "
+			"a node that keeps old blocks is up");
 	else
 		web_refuse(request, HTTP_GATEWAY_TIMEOUT, event->failure->code,
 			"%s", event->failure->text);

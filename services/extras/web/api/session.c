@@ -36,13 +36,13 @@ static bool check_proof(struct http_request *request, struct key *out)
 			"`perch-wallet sign-in` prints");
 	else if (err == ERR_EXPIRED)
 		web_refuse(request, HTTP_FORBIDDEN, "expired",
-			"the challenge is older than %d s, or from another "
-			"server; get a new one at /api/v1/challenge",
+			"the challenge is older than %d s, or is from another "
+			"server; get a new challenge at /api/v1/challenge",
 			CHALLENGE_MS / 1000);
 	else if (err != ERR_OK)
 		web_refuse(request, HTTP_FORBIDDEN, "signature",
-			"the signature is wrong; sign with the genesis of this "
-			"server's network");
+			"the signature is wrong; sign with a wallet that uses "
+			"the genesis file of this server's network");
 	return err == ERR_OK && web_check_signed_host(request, host);
 }
 
@@ -76,8 +76,8 @@ static void serve_session(struct http_request *request)
 	}
 	if (!access_admits(web, &key)) {
 		web_refuse(request, HTTP_FORBIDDEN, "role",
-			"this key is not enrolled; ask your company to add it "
-			"as a device, or the authority to register it");
+			"this key is not enrolled; ask your company to add the "
+			"key as a device, or ask the authority to register it");
 		return;
 	}
 

@@ -218,8 +218,9 @@ static bool select_rest(
 		port_set_next(&selection->ports, selection->port) !=
 			selection->port) {
 		web_refuse(request, HTTP_BAD_REQUEST, "parameter",
-			"after: expected the `next` of the previous response, "
-			"and the same ports");
+			"after: expected the value of `next` from the previous "
+			"response, with the same ports as in the previous "
+			"request");
 		return false;
 	}
 	return true;

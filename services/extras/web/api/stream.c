@@ -120,9 +120,8 @@ static bool find_start(
 
 	if (has_other_history(blocks, last, from)) {
 		web_refuse(request, HTTP_GONE, "restored",
-			"block %llu is not the one that Last-Event-ID names, "
-			"so "
-			"the nodes were restored from a backup; read "
+			"block %llu differs from the block in Last-Event-ID, "
+			"so the nodes were restored from a backup; read "
 			"/api/v1/reservations again, and continue from there",
 			(unsigned long long)(from - 1));
 		return false;
@@ -140,16 +139,17 @@ static bool find_start(
 
 	if (from > blocks->height)
 		web_refuse(request, HTTP_SERVICE_UNAVAILABLE, "behind",
-			"the newest block is %llu, so block %llu has not come "
-			"yet; ask again in a second",
+			"the newest block is %llu, so block %llu has not "
+			"arrived yet; try again in a second",
 			(unsigned long long)blocks->height,
 			(unsigned long long)from);
 	else
 		web_refuse(request, HTTP_GONE, "not_found",
-			"the stream has no block %llu; read older ones with "
-			"/api/v1/blocks?from=%llu, and then continue here. If "
-			"the first one's parent is not your last block, the "
-			"nodes were restored: read /api/v1/reservations again",
+			"the stream has no block %llu; read older blocks with "
+			"/api/v1/blocks?from=%llu, and then continue with the "
+			"stream. If the parent of the first of those blocks is "
+			"not your last block, the nodes were restored from a "
+			"backup: read /api/v1/reservations again",
 			(unsigned long long)from, (unsigned long long)from);
 	return false;
 }
@@ -164,8 +164,8 @@ static void serve_events(struct http_request *request)
 		return;
 	if (!http_stream_has_room(request)) {
 		web_refuse(request, HTTP_SERVICE_UNAVAILABLE, "full",
-			"%d readers are connected; close some, or start "
-			"another perch-web",
+			"%d readers are connected, which is the limit; close "
+			"some streams, or start another perch-web",
 			STREAMS_MAX);
 		return;
 	}

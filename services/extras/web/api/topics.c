@@ -244,15 +244,16 @@ static void serve_topics(struct http_request *request)
 
 	if (reader == NULL) {
 		web_refuse(request, HTTP_BAD_REQUEST, "parameter",
-			"watch: expected up to %d of party/KEY, flights/KEY, "
-			"flight/ID, port/NAME and timetable/NAME, with commas",
+			"watch: expected up to %d topics, separated by commas, "
+			"of the forms party/KEY, flights/KEY, flight/ID, "
+			"port/NAME and timetable/NAME",
 			TOPICS_MAX);
 		return;
 	}
 	if (!http_stream_has_room(request)) {
 		web_refuse(request, HTTP_SERVICE_UNAVAILABLE, "full",
-			"%d readers are connected; close some, or start "
-			"another perch-web",
+			"%d readers are connected, which is the limit; close "
+			"some streams, or start another perch-web",
 			STREAMS_MAX);
 		free(reader);
 		return;

@@ -76,9 +76,9 @@ static void write_texts(
 	ical_text(calendar->out, "LOCATION", text);
 
 	snprintf(text, sizeof(text),
-		po_text(japanese,
-			"Reservation %s\nThis is no clearance, and a calendar "
-			"can be hours out of date."),
+		po_text(japanese, "Reservation %s\n"
+				  "This is not a clearance, and a calendar can "
+				  "be hours out of date."),
 		id);
 	ical_text(calendar->out, "DESCRIPTION", text);
 }
@@ -223,9 +223,9 @@ static bool check_access(struct http_request *request)
 			return true;
 	}
 	web_refuse(request, HTTP_FORBIDDEN, "secret",
-		"this address is wrong, its company has changed it, or the key "
-		"that obtained it is no longer enrolled; copy a new address "
-		"from the desk");
+		"this calendar address is wrong, the company has changed the "
+		"address, or the key that obtained the address is no longer "
+		"enrolled; copy a new address from the desk");
 	return false;
 }
 

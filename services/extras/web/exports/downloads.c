@@ -150,10 +150,11 @@ void refuse_evaluator_failure(
 		return;
 	}
 	web_refuse(request, HTTP_GATEWAY_TIMEOUT, event->failure->code, "%s",
-		is_silent ? "the evaluator does not answer; check that it "
-			    "runs, and its address in its setting announce, or "
-			    "in this server's --evaluator"
-			  : event->failure->text);
+		is_silent
+			? "the evaluator does not answer; check that it is "
+			  "running, and check its address in the evaluator's "
+			  "setting `announce`, or in this server's --evaluator"
+			: event->failure->text);
 }
 
 /* A person who has just booked must find that line. False: the request is
@@ -165,8 +166,8 @@ static bool wait_for_evaluator(struct download *download, uint64_t height)
 		return true;
 	}
 	web_refuse(download->request, HTTP_SERVICE_UNAVAILABLE, "behind",
-		"the evaluator has only block %llu of %llu, so lines may be "
-		"missing; ask again later",
+		"the evaluator has only reached block %llu of %llu, so lines "
+		"may be missing; ask again later",
 		(unsigned long long)height,
 		(unsigned long long)download->height);
 	return false;
@@ -221,9 +222,9 @@ static bool take(struct download *download, const struct perch_event *event)
 	else if (download->size > FILE_BYTES_MAX ||
 		 clock_monotonic() > download->began + TIMEOUT_MS)
 		web_refuse(request, HTTP_CONFLICT, "too_long",
-			"the list has more than %d MiB, or takes more than %d "
-			"s; ask for fewer days, or use perch-wallet, which has "
-			"no limit",
+			"the list is larger than %d MiB, or takes more than %d "
+			"s to produce; request fewer days, or use "
+			"perch-wallet, which has no limit",
 			FILE_BYTES_MAX >> 20, TIMEOUT_MS / 1000);
 	else
 		return ask(download);
@@ -329,10 +330,12 @@ static bool read_subject(struct download *download)
 
 	download->port = http_parameter(request, "port");
 	if (has_operator + (download->port != NULL) + (aircraft != NULL) != 1) {
-		refuse_parameter(request,
-			download->is_statement
-				? "give one of operator and port"
-				: "give one of operator, port and aircraft");
+		refuse_parameter(
+			request, download->is_statement
+					 ? "give exactly one of the parameters "
+					   "operator and port"
+					 : "give exactly one of the parameters "
+					   "operator, port and aircraft");
 		return false;
 	}
 	if (has_operator)

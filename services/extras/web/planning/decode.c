@@ -320,7 +320,7 @@ bool plan_body_decode(struct plan_body *out, struct view bytes)
 		read_request(&reader, &out->request);
 		reject_others(&reader);
 	} else {
-		reject(&reader, "the body", "expected one object in JSON");
+		reject(&reader, "the body", "expected one JSON object");
 	}
 
 	cJSON_Delete(json);

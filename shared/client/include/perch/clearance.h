@@ -65,26 +65,27 @@ struct perch_expected {
 #define PERCH_VERDICT_LIST(VERDICT)                                            \
 	VERDICT(VALID, "valid", "valid")                                       \
 	VERDICT(ENCODING, "encoding",                                          \
-		"not a clearance, or it was changed; use its file, or the "    \
-		"text of its QR code exactly as a reader returns it")          \
+		"not a clearance, or it was changed; use the clearance file, " \
+		"or the text of its QR code exactly as a QR reader returns "   \
+		"it")                                                          \
 	VERDICT(NETWORK, "network",                                            \
 		"the clearance belongs to another network; use the genesis "   \
 		"file of that network")                                        \
 	VERDICT(SIGNATURE, "signature",                                        \
-		"invalid signature: it was changed or forged")                 \
+		"invalid signature: the clearance was changed or forged")      \
 	VERDICT(SIGNERS, "signers",                                            \
 		"too few signatures of the network's members; if the nodes "   \
 		"have changed, update GENESIS.members by connecting to the "   \
 		"network once")                                                \
 	VERDICT(ROOT, "root",                                                  \
-		"the signed block does not contain this clearance: it was "    \
-		"changed or forged")                                           \
+		"the signed block does not contain this clearance: the "       \
+		"clearance was changed or forged")                             \
 	VERDICT(NOT_GRANTED, "not_granted",                                    \
 		"the ledger granted nothing for this id; check the id and "    \
 		"its status")                                                  \
 	VERDICT(NOT_CLEARANCE, "not_clearance",                                \
-		"a reservation, which permits no movement; ask for a "         \
-		"clearance")                                                   \
+		"a reservation, which permits no take-off or landing; "        \
+		"request a clearance")                                         \
 	VERDICT(WRONG_PORT, "wrong_port", "issued for another port")           \
 	VERDICT(WRONG_PAD, "wrong_pad", "issued for another pad")              \
 	VERDICT(WRONG_AIRCRAFT, "wrong_aircraft",                              \

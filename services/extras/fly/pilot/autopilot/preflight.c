@@ -23,16 +23,18 @@ enum {
 static const char no_answer[] =
 	N_("The autopilot does not send its parameters. Check that the router "
 	   "forwards in both directions.");
-static const char wrong_type[] = N_(
-	"A hold needs a copter with ArduPilot or PX4, or a VTOL with "
-	"ArduPlane. With --no-hold, the pilot must wait for each clearance.");
+static const char wrong_type[] =
+	N_("Holding a mission requires a copter with ArduPilot or PX4, or a "
+	   "VTOL with ArduPlane. With --no-hold, the pilot must wait for each "
+	   "clearance.");
 static const char runway[] = N_("Perch books pads, and cannot protect a "
 				"take-off or a landing on a runway.");
 static const char no_level[] =
 	N_("A hold is not safe, because the autopilot reports no battery "
 	   "level. Set up its battery monitor.");
-static const char restarts[] = N_("The mission would start again after a hold. "
-				  "Set the autopilot's MIS_RESTART to 0.");
+static const char restarts[] =
+	N_("The mission would restart from its beginning after a hold. Set the "
+	   "autopilot's MIS_RESTART to 0.");
 static const char hovers[] =
 	N_("No battery failsafe would end a hold. Choose a return or a landing "
 	   "in COM_LOW_BAT_ACT (PX4), or in BATT_FS_LOW_ACT and "
@@ -41,52 +43,57 @@ static const char no_threshold[] =
 	N_("The battery failsafe has no threshold, so it would not end a hold. "
 	   "Set BATT_LOW_VOLT or BATT_LOW_MAH for your battery.");
 static const char brakes[] =
-	N_("The failsafe actions Brake and Guided look like a hold. Choose "
-	   "another in FS_THR_ENABLE, FS_GCS_ENABLE and FENCE_ACTION.");
+	N_("The failsafe actions Brake and Guided cannot be distinguished from "
+	   "a hold. Choose another action in FS_THR_ENABLE, FS_GCS_ENABLE and "
+	   "FENCE_ACTION.");
 static const char continues[] =
-	N_("The autopilot would continue a mission without its link, but not a "
-	   "hold. Change FS_OPTIONS (ArduCopter), FS_LONG_ACTN (ArduPlane), or "
-	   "COM_RCL_EXCEPT and COM_DLL_EXCEPT (PX4).");
+	N_("If the link is lost, the autopilot would continue a mission, but "
+	   "would not continue a hold. Change FS_OPTIONS (ArduCopter), "
+	   "FS_LONG_ACTN (ArduPlane), or COM_RCL_EXCEPT and COM_DLL_EXCEPT "
+	   "(PX4).");
 static const char waits[] =
-	N_("A hold could cancel a failsafe that still waits for its action. "
-	   "Set the autopilot's COM_FAIL_ACT_T to 0.");
+	N_("A hold could cancel a failsafe whose action is still delayed. Set "
+	   "the autopilot's COM_FAIL_ACT_T to 0.");
 static const char stays_armed[] =
 	N_("With bit 2 of MIS_OPTIONS, ArduPlane stays armed after a landing, "
 	   "skips each Delay, and can lift off without a clearance. Set "
 	   "MIS_OPTIONS to 0.");
-static const char on_rotors[] = N_("A VTOL cannot be held on its rotors or in "
-				   "its descent unless Q_GUIDED_MODE is 1.");
-static const char unknown_item[] =
-	N_("The wallet cannot tell where a mission item takes the aircraft. "
-	   "Use waypoints, loiters, take-offs and landings.");
+static const char on_rotors[] =
+	N_("A VTOL cannot be held while it flies on its rotors or descends, "
+	   "unless Q_GUIDED_MODE is 1.");
+static const char unknown_item[] = N_(
+	"The wallet cannot determine where one of the mission items takes the "
+	"aircraft. Use only waypoints, loiters, take-offs and landings.");
 static const char returns[] =
-	N_("An item RTL can end at a rally point, and a VTOL cannot be held in "
-	   "it. End the mission with a landing item.");
+	N_("An RTL item can end at a rally point, and a VTOL cannot be held "
+	   "during RTL. End the mission with a landing item.");
 static const char no_delay[] =
-	N_("The aircraft would leave a stop before it can be cleared or held. "
-	   "Put a Delay of 30 s before that take-off.");
-static const char disarms[] =
-	N_("The aircraft disarms at each stop. To fly on, make the next "
-	   "take-off the current item, wait for the clearance, and arm.");
+	N_("The aircraft would take off from an intermediate stop before it "
+	   "can be cleared or held. Put a Delay of 30 s before that take-off.");
+static const char disarms[] = N_(
+	"The aircraft disarms at each intermediate stop. To continue, make the "
+	"next take-off the current item, wait for the clearance, and arm.");
 static const char stuck[] =
 	N_("ArduPlane does not arm while its current item is a landing. Make "
 	   "the take-off the current item.");
 static const char climbs[] =
-	N_("If the radio is lost in the descent, the aircraft climbs again and "
-	   "returns. Set bit 3 of FS_OPTIONS to let it land.");
+	N_("If the radio link is lost during the descent, the aircraft climbs "
+	   "again and returns. Set bit 3 of FS_OPTIONS to let it land.");
 static const char stranded[] =
-	N_("If the radio is lost in a hold, the aircraft waits until its "
-	   "battery is low. Let the ground station failsafe end a hold.");
+	N_("If the radio link is lost during a hold, the aircraft waits until "
+	   "its battery is low. Configure the ground station failsafe so that "
+	   "it ends a hold.");
 static const char circles[] =
-	N_("With Q_RTL_MODE 0, a return circles and never lands. Set it to 1.");
+	N_("With Q_RTL_MODE 0, a returning aircraft circles and never lands. "
+	   "Set Q_RTL_MODE to 1.");
 static const char far_rally[] =
 	N_("A failsafe ignores a rally point beyond RALLY_LIMIT_KM, even if "
-	   "home is farther. Set it to 0 for no limit.");
+	   "home is farther. Set RALLY_LIMIT_KM to 0 for no limit.");
 static const char no_home[] = N_("A failsafe flies to a rally point, even if "
 				 "home is nearer. Set RALLY_INCL_HOME to 1.");
 static const char many_rally[] =
-	N_("The wallet reads only 16 rally points. It sees a return to another "
-	   "one only at the descent.");
+	N_("The wallet reads only 16 rally points. It detects a return to any "
+	   "further rally point only when the aircraft descends.");
 static const char spiral[] =
 	N_("After a hold in its descent, a VTOL would fly its spiral approach "
 	   "again from a low height. Clear bit 4 of Q_OPTIONS, and param1 of "
@@ -96,29 +103,33 @@ static const char short_leg[] =
 	   "hold. Plan a longer route.");
 static const char late_start[] =
 	N_("The aircraft would lift off by itself when the Delay ends, and its "
-	   "clearance may be over then. Remove the Delay, and give --depart.");
+	   "clearance may have expired by then. Remove the Delay, and give "
+	   "--depart.");
 static const char time_of_day[] =
 	N_("A Delay without seconds lasts until a time of day, so no slot fits "
-	   "the flight. Give it seconds, or remove it and give --depart.");
+	   "the flight. Set the Delay in seconds, or remove it and give "
+	   "--depart.");
 static const char halts[] =
 	N_("PX4 waits at an item without \"autocontinue\", so no slot fits the "
 	   "flight. Set that flag.");
-static const char moved_home[] = N_(
-	"Arming at a stop moves home there, so a later item RTL would return "
-	"to that stop. End the mission with a landing item.");
+static const char moved_home[] =
+	N_("Arming at an intermediate stop moves the home position there, so a "
+	   "later RTL item would return to that stop. End the mission with a "
+	   "landing item.");
 static const char leaves_fence[] = N_(
 	"The route leaves the autopilot's fence, which would end the mission "
 	"there. Change the route or the fence.");
-static const char narrow_fence[] = N_(
-	"The circle of a hold could break the autopilot's fence, which would "
-	"end the mission. Widen the fence around the approach and the pad.");
+static const char narrow_fence[] =
+	N_("Circling during a hold could breach the autopilot's fence, which "
+	   "would end the mission. Widen the fence around the approach and the "
+	   "pad.");
 static const char unread_fence[] = N_(
 	"The wallet could not read the fence's polygons and circles, so it "
 	"cannot check the route. Check the link, and use at most 256 points.");
 static const char long_approach[] =
 	N_("ArduPlane finishes its landing item in a failsafe, and cannot be "
-	   "held then. Put a waypoint 300 m before the pad, so that a hold "
-	   "comes first.");
+	   "held then. Put a waypoint 300 m before the pad, so that the hold "
+	   "begins before the landing item.");
 
 enum finding_level {
 	WARNING,

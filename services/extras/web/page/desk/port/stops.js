@@ -41,7 +41,7 @@ const READ_MS = 1500;
  */
 export function holderText(party, {key}) {
   if (key === party.key.hex) return say("you");
-  if (key === null) return say("a button or several people");
+  if (key === null) return say("a stop button or several people");
   if (key === party.hex) return say("the port's own key");
   const label = party.keys.find((one) => one.key === key)?.label;
   return label ? isolated(label) : say("the key {0}", key.slice(0, 8));
