@@ -286,9 +286,9 @@ static bool read_perch(struct genesis_reader *reader, const struct zpl *section)
 			reader, "the settings name and time are required");
 	return out->protocol_version <= protocol_supported() ||
 	       refuse_below(reader, "protocol-version",
-		       "this release does not support this protocol version; "
-		       "for a new network, remove the line; otherwise use a "
-		       "release that supports it");
+		       "this release does not support this version; use a "
+		       "release that does, or, for a new network, remove the "
+		       "line");
 }
 
 static bool read_bits(
@@ -342,9 +342,9 @@ static bool read_pow_item(
 	}
 
 	if (!streq(name, "interval") && !streq(name, "half-life"))
-		return refuse(
-			reader, "expected the setting interval, bits, "
-				"retarget, half-life or depth (0 to 100)");
+		return refuse(reader,
+			"expected the setting interval, bits, "
+			"retarget, half-life or depth (0 to 100)");
 
 	if (!read_duration(reader, text, &duration))
 		return false;
