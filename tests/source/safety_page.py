@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""tests/source/safety_page.py -- checks that the safety page has exactly the limits and the
-excuses of the simulator. With --write, it updates the page's two tables."""
+"""tests/source/safety_page.py -- checks that the page "Safety checks" has exactly the limits and
+the excuses of the simulator. With --write, it updates the page's two tables."""
 
 # test: ci needs=extras
 
@@ -11,7 +11,7 @@ from pathlib import Path
 
 from common import repo
 
-PAGE = "run/docs/explanation/safety.md"
+PAGE = "run/docs/internals/safety-checks.md"
 
 
 def tables(root: Path) -> dict[str, list[str]]:
