@@ -23,7 +23,7 @@ import libraries
 import sources
 from page import ROOT, anchor, read
 
-GUIDES = sources.TABS["How-to guides"]
+GUIDES = *sources.TABS["Guides"], *sources.TABS["Extras"]
 PROJECT = "CHANGELOG.md", "CONTRIBUTING.md"  # they mention every topic, and explain none
 GENERATED = "libperch.md", "python.md", "javascript.md", "messages.md"  # without the usual note
 SECTION = re.compile(
@@ -62,9 +62,10 @@ def kind_of(page):
         return "generated"
     if page.name in PROJECT:
         return "project"
-    if page.parent.name in sources.TABS["Tutorials"]:
+    folder = sources.place_of(page).partition("/")[0]
+    if folder in sources.TABS["Get started"]:
         return "tutorial"
-    return "guide" if page.parent.name in GUIDES else "background"
+    return "guide" if folder in GUIDES and not page.stem.endswith("reference") else "background"
 
 
 def plain(markup):
