@@ -1,5 +1,4 @@
-/* lab/browser.c -- the functions that the page calls
- * (run/docs/extras/lab/README.md). */
+/* lab/browser.c -- the functions that the page calls. */
 #include <string.h>
 
 #include "base/check.h"

@@ -49,7 +49,7 @@ struct lab_block {
 
 struct lab_news {
 	int64_t at_us;
-	const char *kind, *word; /* run/docs/extras/lab/README.md lists them */
+	const char *kind, *word;
 	uint32_t node;
 	uint32_t other; /* a second node, or UINT32_MAX */
 	uint64_t height, number;
@@ -99,7 +99,7 @@ void lab_go(struct lab *lab, const struct lab_link *link, bool trace);
 int64_t lab_go_to_step(struct lab *lab);
 /* Return the moment of the next event, which need not be a step. */
 int64_t lab_next_event_us(const struct lab *lab);
-/* After lab_go: write the view as JSON (run/docs/extras/lab/README.md). */
+/* After lab_go: write the view as JSON. */
 void lab_write_view(char out[LAB_VIEW_BYTES], const struct lab *lab);
 
 /* ---- click.c ---- */

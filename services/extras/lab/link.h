@@ -2,7 +2,7 @@
  *
  * This parser checks a link, in the browser and in perch-sim. page/link.js
  * splits it in the same way.
- * run/docs/extras/lab/README.md has the format.
+ * run/docs/extras/lab/links.md has the format.
  */
 #ifndef PERCH_LAB_LINK_H
 #define PERCH_LAB_LINK_H

@@ -1,5 +1,4 @@
-/* lab/view.c -- one moment of a run as JSON, for the page
- * (run/docs/extras/lab/README.md). */
+/* lab/view.c -- one moment of a run as JSON, for the page. */
 #include "lab.h"
 
 #include <inttypes.h>

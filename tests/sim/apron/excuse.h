@@ -1,4 +1,4 @@
-/* sim/apron/excuse.h -- the limits and the excuses of the safety page.
+/* sim/apron/excuse.h -- the limits and the excuses of the safety rules.
  *
  * A check compares the world with a limit of limits.def. An outcome beyond that
  * limit fails the seed, unless the check names a cause of excuses.def.

@@ -1,5 +1,5 @@
 """tests/support/extras/lab_link.py -- links of the laboratory, and their views from
-perch-sim. run/docs/extras/lab/README.md has the format of both.
+perch-sim. run/docs/extras/lab/links.md has the format of both.
 """
 
 import json
