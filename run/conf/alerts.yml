@@ -10,11 +10,12 @@ groups:
         for: 30s
         labels: {severity: page}
         annotations:
-          summary: "Too few nodes are up: no reservation becomes final"
+          summary: "Too few nodes are up for a quorum: no transaction can become final"
           description: >-
-            Voters that are up and reach each other: {{ $value }}. Start the
-            nodes that are down, and repair the network of those that are alone:
-            perch_node_state names them. Nothing is lost.
+            Only {{ $value }} voters are up and connected to each other. Start
+            the nodes that are down, and repair the network connections of the
+            nodes in the state alone. The metric perch_node_state shows the
+            state of each node. No data is lost.
           handbook: run/docs/operating/troubleshooting.md#too-few-voters-are-up
 
       # With `pow`, a block needs a while to become final: use more than ten
@@ -26,10 +27,11 @@ groups:
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: "Transactions wait, but none becomes final"
+          summary: "The network is stalled: transactions are pending, but none becomes final"
           description: >-
             Enough nodes are up, but they do not agree on a new block. Compare
-            their clocks, and check the network between them.
+            the clocks of the nodes, and check the network connections between
+            them.
           handbook: run/docs/operating/troubleshooting.md#the-network-is-stalled
 
       - alert: PerchNodeStuck
@@ -38,42 +40,47 @@ groups:
         for: 10m
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.node }} is up, but takes no part"
+          summary: "The node {{ $labels.node }} is running, but does not take part in consensus"
           description: >-
-            It stays behind, does not sign, or still recovers. Run perch-node
-            doctor there. Ask perch-observer --may-stop before you stop another node.
+            The node lags behind the others, does not sign blocks, or is still
+            recovering. Run perch-node doctor on its machine. Before you stop
+            any other node, check with perch-observer --may-stop that the
+            network can continue without that node.
           handbook: run/docs/operating/troubleshooting.md#a-node-runs-but-does-not-vote
 
       - alert: PerchTimeAhead
         expr: perch_ledger_ahead_seconds > 0
         labels: {severity: page}
         annotations:
-          summary: "The ledger's time is ahead: it refuses every transaction"
+          summary: "The ledger's time is ahead of the clock, so every transaction is refused"
           description: >-
-            The nodes' clocks were wrong when they made a block. The ledger is
-            {{ $value | humanizeDuration }} ahead of the clock. Correct the clocks;
-            then wait, or have the authority run perch-wallet set-time.
+            The nodes created a block while their clocks were wrong, and the
+            ledger's time is now {{ $value | humanizeDuration }} ahead. Correct
+            the clocks. Then either wait until the real time has caught up, or
+            ask the authority to run perch-wallet set-time.
           handbook: run/docs/operating/recover.md#the-ledgers-time-is-ahead
 
       - alert: PerchReplayCacheFull
         expr: perch_replay_cache_full_ratio > 0
         labels: {severity: page}
         annotations:
-          summary: "Somebody sends too many transactions"
+          summary: "A party is sending too many transactions"
           description: >-
-            {{ $value | humanizePercentage }} of the ledger's replay cache
-            is used. The logs of the nodes name the party. Ask it to send less,
-            or suspend it with perch-wallet set-party.
+            The ledger's replay cache, which records recent transactions, is
+            {{ $value | humanizePercentage }} full. The logs of the nodes
+            identify the party. Ask the party to send fewer transactions, or ask
+            the authority to suspend it with perch-wallet set-party.
           handbook: run/docs/operating/troubleshooting.md#a-party-floods-the-ledger
 
       - alert: PerchLimitNear
         expr: perch_limit_taken / perch_limit >= 0.8
         labels: {severity: page}
         annotations:
-          summary: "The network is near its limit of {{ $labels.of }}"
+          summary: "The network is close to its maximum number of {{ $labels.of }}"
           description: >-
-            {{ $value | humanizePercentage }} of the limit is used. The authority can
-            raise the limit: perch-wallet set-limits --{{ $labels.of }} N.
+            {{ $value | humanizePercentage }} of the limit is in use. The
+            authority can raise the limit with perch-wallet set-limits
+            --{{ $labels.of }} N.
           handbook: run/docs/operating/configure.md#raise-the-networks-limits
 
       - alert: PerchNoSpareNode
@@ -81,41 +88,45 @@ groups:
         for: 15m
         labels: {severity: page}
         annotations:
-          summary: "If one more node fails, no reservation becomes final"
+          summary: "If one more node fails, no transaction can become final"
           description: >-
-            Only {{ $value }} voters are up. Start the nodes that are down:
-            perch_node_state names them.
+            Only {{ $value }} voters are up, which is the minimum for a quorum.
+            Start the nodes that are down. The metric perch_node_state shows the
+            state of each node.
           handbook: run/docs/operating/troubleshooting.md#a-node-is-down
 
       - alert: PerchInvariantBroken
         expr: increase(perch_invariant_violations_total[1h]) > 0
         labels: {severity: page}
         annotations:
-          summary: "A final block has broken an invariant: check the pad that it concerns"
+          summary: "A final block violates an invariant of the ledger: check the affected pad"
           description: >-
-            Clearances continue. The log of perch-web names the block, the
-            reservation and its pad. The alert ends after an hour.
+            Ports continue to clear aircraft. The log of perch-web identifies
+            the block, the reservation and the pad. The alert resolves after an
+            hour.
           handbook: run/docs/operating/recover.md#a-broken-invariant
 
       - alert: PerchContradiction
         expr: perch_contradictions_total > 0
         labels: {severity: page}
         annotations:
-          summary: "Two nodes contradict each other: stop all landings"
+          summary: "Two nodes have conflicting final blocks: stop all landings"
           description: >-
-            The log of perch-web names the nodes and the block. Restart perch-web
-            after the fix: the alert then ends. If the nodes were just restored
-            from a backup, only restart perch-web.
+            The log of perch-web identifies the nodes and the block. When you
+            have fixed the conflict, restart perch-web to resolve the alert. If
+            the nodes were just restored from a backup, restarting perch-web is
+            the only action needed.
           handbook: run/docs/operating/troubleshooting.md#two-final-blocks-conflict
 
       - alert: PerchDoubleSigning
         expr: perch_node_double_signings > 0
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.node }} signed two blocks of one height"
+          summary: "The node {{ $labels.node }} has signed two different blocks at the same height"
           description: >-
-            Its key is used twice, or was stolen. Remove the node:
-            perch-wallet set-node --role none. The alert then ends.
+            Two machines are using the node's key, or the key was stolen. Ask
+            the authority to remove the node with perch-wallet set-node --role
+            none. The alert then resolves.
           handbook: run/docs/operating/troubleshooting.md#a-node-has-signed-two-blocks
 
       - alert: PerchDiskFull
@@ -128,8 +139,9 @@ groups:
         annotations:
           summary: "The disk of {{ or $labels.node $labels.evaluator $labels.instance }} is nearly full"
           description: >-
-            A node refuses new transactions now, and any program stops when
-            nothing is free. Free some space, or enlarge the disk.
+            If the disk belongs to a node, that node now refuses new
+            transactions. Any Perch program exits when its disk is completely
+            full. Free some space, or enlarge the disk.
           handbook: run/docs/operating/troubleshooting.md#the-disk-is-full
 
       # The nodes' disks fill at the same rate, so PerchDiskFull can come for
@@ -145,18 +157,20 @@ groups:
         annotations:
           summary: "The disk of {{ or $labels.node $labels.evaluator }} will be full within 30 days"
           description: >-
-            {{ $value | humanize }} bytes are free, and the estimate uses the growth
-            of the last day. Enlarge the disk, or let a node keep fewer blocks.
+            {{ $value | humanize }} bytes are free. The estimate is based on the
+            growth during the last day. Enlarge the disk or, on a node, reduce
+            the number of blocks that the node keeps.
           handbook: run/docs/operating/troubleshooting.md#the-disk-is-full
 
       - alert: PerchBlockDamaged
         expr: perch_node_damaged_height > 0
         labels: {severity: page}
         annotations:
-          summary: "A block on the disk of {{ $labels.node }} is damaged"
+          summary: "A block on the disk of {{ $labels.node }} is corrupt"
           description: >-
-            The node goes on, but its disk may be failing, and it cannot be
-            backed up. Check the disk, and replace the file of the block.
+            The node keeps running, but it cannot be backed up, and its disk may
+            be failing. Check the disk, and replace the file that contains the
+            block.
           handbook: run/docs/operating/recover.md#an-old-block-is-damaged
 
       - alert: PerchBackupOld
@@ -168,10 +182,11 @@ groups:
           unless perch_node_backup_age_seconds
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.node }} has made no backup for 36 hours"
+          summary: "The node {{ $labels.node }} has not been backed up for 36 hours"
           description: >-
-            A restore loses everything after the last backup. On that machine,
-            read journalctl -u perch-backup, and enable perch-backup.timer.
+            A restore would lose all transactions since the last backup. On the
+            node's machine, read the backup's log with journalctl -u
+            perch-backup, and make sure that perch-backup.timer is enabled.
           handbook: run/docs/operating/troubleshooting.md#a-backup-is-old
 
       - alert: PerchUnwatched
@@ -182,10 +197,11 @@ groups:
         for: 2m
         labels: {severity: page}
         annotations:
-          summary: "Nobody watches the Perch network"
+          summary: "The Perch network is not being monitored"
           description: >-
-            perch-web does not run, or gets no blocks. Until it does, no other
-            alert can fire. Start it, and read its log.
+            perch-web, which exports the metrics, is not running or receives no
+            blocks. Until this is fixed, the alerts that depend on its metrics
+            cannot fire. Start perch-web, and read its log.
           handbook: run/docs/operating/troubleshooting.md#the-page-is-down
 
       - alert: PerchEvaluatorDown
@@ -193,20 +209,22 @@ groups:
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: "The evaluator {{ $labels.evaluator }} does not follow the ledger"
+          summary: "The evaluator {{ $labels.evaluator }} is down or out of date"
           description: >-
-            It is down, frozen, behind or has an alarm. A port without another
-            evaluator clears nothing. Read its log, and start it again.
+            The evaluator is not running, does not respond, lags behind the
+            ledger, or has raised an alarm. A port that has no other evaluator
+            cannot clear any aircraft. Read the evaluator's log, and restart the
+            evaluator.
           handbook: run/docs/operating/troubleshooting.md#an-evaluator-is-down
 
       - alert: PerchLandingWaits
         expr: perch_landing_wait_seconds > 60
         labels: {severity: page}
         annotations:
-          summary: "An aircraft waits in the air for a clearance of {{ $labels.port }}"
+          summary: "An aircraft in the air is waiting for a landing clearance at {{ $labels.port }}"
           description: >-
-            Call the port and the pilot. If the port's controller runs, its log
-            says why it does not clear the aircraft.
+            Call the port and the pilot. If the port's controller is running,
+            its log shows why it has not cleared the aircraft.
           handbook: run/docs/operating/troubleshooting.md#an-aircraft-waits-for-its-landing-clearance
 
       # The part after `or` is for a controller that has never sent the nodes a
@@ -221,8 +239,9 @@ groups:
         annotations:
           summary: "The controller of {{ or $labels.port $labels.instance }} cannot clear any aircraft"
           description: >-
-            It is down, cut off, or reports a fault: perch_port_unready names
-            the cause. Call the port, and read the controller's log.
+            The controller is down, cannot reach the nodes, or reports a fault.
+            The metric perch_port_unready gives the cause. Call the port, and
+            read the controller's log.
           handbook: run/docs/operating/troubleshooting.md#a-controller-is-down
 
       - alert: PerchSecondController
@@ -230,10 +249,11 @@ groups:
         for: 2m
         labels: {severity: page}
         annotations:
-          summary: "Two controllers run for {{ $labels.port }}"
+          summary: "Two controllers are running for the port {{ $labels.port }}"
           description: >-
-            Only one of them clears aircraft, and it may be the wrong one. Stop
-            the other one, or set it up as the port's standby.
+            Only one of the controllers clears aircraft, and it may not be the
+            one that is connected to the pads. Stop the extra controller, or
+            configure it as the port's standby.
           handbook: run/docs/operating/troubleshooting.md#a-port-has-two-controllers
 
       - alert: PerchStandbyGone
@@ -244,10 +264,11 @@ groups:
         for: 10m
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.port }} has no standby controller any more"
+          summary: "The port {{ $labels.port }} no longer has a standby controller"
           description: >-
-            The standby is down, or has taken over from a controller that is.
-            Repair that computer. The alert ends after a day.
+            Either the standby is down, or it has taken over because the active
+            controller is down. Repair the computer that is down. Otherwise the
+            alert resolves after a day.
           handbook: run/docs/operating/troubleshooting.md#a-standby-has-gone
 
       - alert: PerchPageDown
@@ -255,10 +276,10 @@ groups:
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: "The page on {{ $labels.instance }} does not answer"
+          summary: "perch-web on {{ $labels.instance }} does not respond"
           description: >-
-            Its pilots cannot request a clearance. Send them to another perch-web,
-            and start perch-web again.
+            Pilots who use this server's web pages cannot request a clearance.
+            Direct them to another perch-web server, and restart this one.
           handbook: run/docs/operating/troubleshooting.md#the-page-is-down
 
       - alert: PerchAirwayDown
@@ -266,8 +287,8 @@ groups:
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: "The port service on {{ $labels.instance }} does not follow the ledger"
+          summary: "perch-airway on {{ $labels.instance }} is down or out of date"
           description: >-
-            perch-airway is down, frozen or cut off from the nodes. Read its
-            log, and start it again.
+            The airway service is not running, does not respond, or cannot reach
+            the nodes. Read its log, and restart it.
           handbook: run/docs/operating/troubleshooting.md#the-port-service-is-down

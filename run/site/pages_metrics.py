@@ -52,9 +52,10 @@ def families():
 
 def metrics_page(alerts):
     yield (
-        "`perch-web` exports these metrics for Prometheus at `/metrics`, for all nodes of its "
-        "network. `perch-airway` exports those with its name. "
-        "[Monitor](../operating/monitor.md) shows how to collect them."
+        "This page lists the Prometheus metrics, for node operators. `perch-web` exports the "
+        "metrics of all nodes of its network at `/metrics`. The metrics that begin with "
+        "`perch_airway_` are exported by `perch-airway` instead. "
+        "[The monitoring guide](../operating/monitor.md) shows how to collect the metrics."
     )
     for name, type_, text in sorted(families()):
         labels = next(words for pattern, words in LABELS if re.fullmatch(f"perch_{pattern}", name))
@@ -77,8 +78,10 @@ def alerts_page(alerts):
         return link_pages(escape(named), REFERENCE)
 
     yield (
-        "[alerts.yml](../../conf/alerts.yml) defines these alerts for Prometheus, from "
-        "[the metrics](metrics.md). A word in capitals stands for a value of the alert."
+        "This page lists the Prometheus alerts that [alerts.yml](../../conf/alerts.yml) defines, "
+        "for node operators. The alerts are based on [Perch's metrics](metrics.md), and "
+        "[the glossary](glossary.md) defines their terms. A word in capitals, such as NODE or "
+        "VALUE, is a placeholder that Prometheus fills in when the alert fires."
     )
     for rule in alerts:
         notes = rule["annotations"]
@@ -86,7 +89,7 @@ def alerts_page(alerts):
         yield f"**{text(notes['summary'])}.** {text(notes['description'])}"
         yield f"What to do: see {text(notes['handbook'])}."
         yield "The alert fires when this condition " + (
-            f"has held for {rule['for']}:" if "for" in rule else "holds:"
+            f"has been true for {rule['for']}:" if "for" in rule else "is true:"
         )
         yield fenced(rule["expr"], "promql")
 
