@@ -101,7 +101,7 @@ def operation(api, item, shared_parameters):
     if item.get("security") == []:
         yield "This request needs no token."
     for server in item.get("servers", ()):
-        yield f"The base URL is `{server['url']}`."
+        yield f"The base URL of this request is `{server['url']}`."
 
     parameters = [resolve(api, p) for p in shared_parameters + item.get("parameters", [])]
     yield table(("parameter", "in", "type", "description"), map(parameter_row, parameters))
@@ -115,7 +115,7 @@ def operation(api, item, shared_parameters):
         else:
             yield from body(f"Status {status}", resolve(api, response))
     if errors:
-        yield f"Errors: {', '.join(errors)}."
+        yield f"Error responses: {', '.join(errors)}."
 
 
 def is_shared_error(status, response):
@@ -128,7 +128,7 @@ def api_page(source):
     for server in api.get("servers", ()):
         yield f"The default base URL is `{server['url']}`."
     yield from map(described, api["components"].get("securitySchemes", {}).values())
-    yield f"[openapi.yaml](../../../{source}) describes the same API for code generators."
+    yield f"[openapi.yaml](../../../{source}) specifies this API for OpenAPI code generators."
 
     yield "## Requests"
     errors = {}

@@ -4,10 +4,26 @@ openapi: 3.0.3
 info:
   title: perch-airway
   version: "1.0.2"
-  description: >-
-    The port service of Japan's drone airways, on a Perch ledger. Names and
-    types are those of its published description, version 1.0.2. A "port" is one
-    pad of the ledger. Errors are in English or Japanese, by Accept-Language.
+  description: |
+    `perch-airway` implements the port service of Japan's drone airways on a
+    Perch ledger. This reference is for developers of airway systems that book
+    ports and aircraft through that service. The names and types are those of
+    version 1.0.2 of the service's published specification.
+    run/docs/extras/airway/reference.md describes how the requests map to the
+    ledger, and where they differ from the published service.
+
+    This reference uses the following terms:
+
+    - A *port* is a single landing pad. Elsewhere in Perch, a port is a site
+      with one or more pads; this reference calls that a *site*.
+    - A *group* is the set of reservations that have the same
+      `groupReservationId`, usually those of one trip.
+    - The *company* is the drone operator that the request's token identifies.
+    - The *owner* is the company that the setting `owner` names. Only the owner
+      may describe, change or remove ports.
+
+    Error messages are in English or Japanese, depending on the header
+    `Accept-Language`.
 servers:
   - url: http://127.0.0.1:8081/asset/api/droneport
 security: [{token: []}]
@@ -15,12 +31,18 @@ paths:
   /reserve:
     post:
       operationId: reserve
-      description: >-
-        Book all elements, or none. The answer comes when a quorum of the nodes
-        has signed the block. A take-off and a landing of one group become a
-        flight, also in two calls. A single end of up to 15 minutes can be a
-        round trip, until its group has the other. While the reservations are
-        live, the same request gets the same ids.
+      description: |
+        Books all reservations in `data`, or none of them. The service responds
+        when the booking is final, that is, when a quorum of the nodes has
+        signed its block.
+
+        A take-off and a landing in the same group are joined into a flight,
+        even if they are booked in separate requests. A single take-off or
+        landing of up to 15 minutes can be booked as a round trip on one pad,
+        until the group receives the other end of the flight.
+
+        The request is idempotent: while its reservations have not ended,
+        repeating it returns the same ids.
       requestBody:
         required: true
         content:
@@ -28,7 +50,7 @@ paths:
             schema: {$ref: "#/components/schemas/Booking"}
       responses:
         "200":
-          description: Done.
+          description: The request has succeeded.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Booked"}
@@ -43,8 +65,8 @@ paths:
     put:
       operationId: change
       description: >-
-        Move a reservation to another time, or to another pad of its port on the
-        ledger. If that is refused, it stays as it is.
+        Moves a reservation to another time, or to another pad at the same site.
+        If the change is refused, the reservation remains unchanged.
       requestBody:
         required: true
         content:
@@ -52,7 +74,7 @@ paths:
             schema: {$ref: "#/components/schemas/Change"}
       responses:
         "200":
-          description: Done.
+          description: The request has succeeded.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Changed"}
@@ -68,14 +90,15 @@ paths:
     delete:
       operationId: cancel
       description: >-
-        Cancel a group, or one reservation and the other half of its flight. A
-        reservation that is not live counts as cancelled.
+        Cancels all reservations of a group. With `dronePortReservationIdFlag`,
+        cancels one reservation together with the other half of its flight. A
+        reservation that has already ended counts as cancelled.
       parameters:
         - $ref: "#/components/parameters/uuid"
         - $ref: "#/components/parameters/dronePortReservationIdFlag"
       responses:
         "200":
-          description: Done.
+          description: The request has succeeded.
         "400": {$ref: "#/components/responses/Wrong"}
         "401": {$ref: "#/components/responses/Unknown"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -87,9 +110,10 @@ paths:
     get:
       operationId: listReservations
       description: >-
-        List the reservations that are not cancelled. One that has ended in
-        another way is listed after its window, or with its group. Those of
-        other companies have no group, aircraft, route and operator.
+        Lists the reservations that have not been cancelled. A reservation that
+        has ended for another reason is listed only after its window has passed,
+        or if the request selects its group. For the reservations of other
+        companies, the group, aircraft, route and operator are hidden.
       parameters:
         - $ref: "#/components/parameters/groupReservationId"
         - $ref: "#/components/parameters/dronePortId"
@@ -105,7 +129,7 @@ paths:
         - $ref: "#/components/parameters/sortColumns"
       responses:
         "200":
-          description: Done.
+          description: The request has succeeded.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/ReservationPage"}
@@ -119,8 +143,9 @@ paths:
     get:
       operationId: extractReservations
       description: >-
-        List reservations for open data, with the ids of all companies of this
-        service.
+        Lists reservations for publication as open data. The list includes the
+        ids of all companies that use this service. Instead of a token, the
+        request needs an API key in the header `ASSET-API-Key`.
       security: [{apiKey: []}]
       parameters:
         - $ref: "#/components/parameters/groupReservationId"
@@ -133,7 +158,7 @@ paths:
         - $ref: "#/components/parameters/reserveProviderId"
       responses:
         "200":
-          description: Done.
+          description: The request has succeeded.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/ReservationList"}
@@ -146,13 +171,14 @@ paths:
     get:
       operationId: readReservation
       description: >-
-        Read a reservation of this company, or of one that lets it withdraw
-        flights; also one that has ended.
+        Returns one reservation, even if it has ended. The reservation must
+        belong to the requesting company, or to a company that has authorised it
+        to withdraw flights (the setting `rescind`).
       parameters:
         - $ref: "#/components/parameters/uuid"
       responses:
         "200":
-          description: Done.
+          description: The request has succeeded.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Reservation"}
@@ -165,11 +191,17 @@ paths:
   /info:
     post:
       operationId: addPort
-      description: >-
-        The owner describes a pad that the authority has put on the ledger: the
-        one that dronePortId names, or the first without a description whose id
-        contains -dronePortManufacturerId-. Needed are dronePortName,
-        dronePortManufacturerId, lat, lon, activeStatus and publicFlag.
+      description: |
+        Adds the description of a port. Only the owner may make this request,
+        and the network's authority must already have registered the pad on the
+        ledger.
+
+        `dronePortId` selects the pad. Without that field, the service selects
+        the first pad that has no description, and whose id contains the value
+        of `dronePortManufacturerId` between two hyphens.
+
+        The required fields are `dronePortName`, `dronePortManufacturerId`,
+        `lat`, `lon`, `activeStatus` and `publicFlag`.
       requestBody:
         required: true
         content:
@@ -177,7 +209,7 @@ paths:
             schema: {$ref: "#/components/schemas/PortChange"}
       responses:
         "200":
-          description: Done.
+          description: The request has succeeded.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/PortId"}
@@ -191,13 +223,20 @@ paths:
         "503": {$ref: "#/components/responses/NoAnswer"}
     put:
       operationId: changePort
-      description: >-
-        The owner changes the fields that it sends; dronePortId is needed. An
-        empty text removes a value. activeStatus 3 and 4 close the pad on the
-        ledger, which ends the reservations in that time; they replace only a
-        closure that this service has made. 1 and 2 end that closure, or else
-        its plan, but never one of the port's staff or the authority.
-        portType 0 is a rule on the ledger that refuses new reservations.
+      description: |
+        Changes the description of a port. Only the owner may make this request.
+        `dronePortId` is required, and only the fields in the request are
+        changed. An empty string removes a value.
+
+        The following values also change the ledger:
+
+        - `activeStatus` 3 or 4 closes the pad, which ends the reservations in
+          the period of the closure. The new closure can replace only a closure
+          that this service has made.
+        - `activeStatus` 1 or 2 ends this service's current closure. If there is
+          none, it cancels this service's planned closure. It never ends a
+          closure by the site's staff or by the authority.
+        - `portType` 0 sets a rule that refuses new reservations.
       requestBody:
         required: true
         content:
@@ -205,7 +244,7 @@ paths:
             schema: {$ref: "#/components/schemas/PortChange"}
       responses:
         "200":
-          description: Done.
+          description: The request has succeeded.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/PortId"}
@@ -221,13 +260,14 @@ paths:
     delete:
       operationId: removePort
       description: >-
-        The owner removes a port: a rule on the ledger refuses new reservations.
-        Those that exist stay.
+        Removes a port, by setting a rule on the ledger that refuses new
+        reservations. Existing reservations remain valid. Only the owner may
+        make this request.
       parameters:
         - $ref: "#/components/parameters/port"
       responses:
         "200":
-          description: Done.
+          description: The request has succeeded.
         "400": {$ref: "#/components/responses/Wrong"}
         "401": {$ref: "#/components/responses/Unknown"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -238,7 +278,8 @@ paths:
     get:
       operationId: listPorts
       description: >-
-        List the ports. Only the owner sees those that are not public.
+        Lists the ports. Ports that are not public are listed only for the
+        owner.
       parameters:
         - $ref: "#/components/parameters/dronePortName"
         - $ref: "#/components/parameters/address"
@@ -259,7 +300,7 @@ paths:
         - $ref: "#/components/parameters/sortColumns"
       responses:
         "200":
-          description: Done.
+          description: The request has succeeded.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/PortPage"}
@@ -273,7 +314,8 @@ paths:
     get:
       operationId: extractPorts
       description: >-
-        List the public ports, for open data.
+        Lists the public ports for publication as open data. Instead of a token,
+        the request needs an API key in the header `ASSET-API-Key`.
       security: [{apiKey: []}]
       parameters:
         - $ref: "#/components/parameters/dronePortName"
@@ -290,7 +332,7 @@ paths:
         - $ref: "#/components/parameters/isRequiredPriceInfo"
       responses:
         "200":
-          description: Done.
+          description: The request has succeeded.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/PortList"}
@@ -303,13 +345,13 @@ paths:
     get:
       operationId: readPort
       description: >-
-        Read a port, with its picture.
+        Returns one port, including its picture.
       parameters:
         - $ref: "#/components/parameters/port"
         - $ref: "#/components/parameters/isRequiredPriceInfo"
       responses:
         "200":
-          description: Done.
+          description: The request has succeeded.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Port"}
@@ -323,13 +365,13 @@ paths:
     get:
       operationId: readEnvironment
       description: >-
-        Read a port's last telemetry. A value that is unknown, or older than
-        five minutes, is null.
+        Returns the latest telemetry of a port, such as the wind and the
+        rainfall. A value is null if it is unknown or older than five minutes.
       parameters:
         - $ref: "#/components/parameters/port"
       responses:
         "200":
-          description: Done.
+          description: The request has succeeded.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Environment"}
@@ -343,11 +385,17 @@ paths:
     get:
       operationId: listPrices
       servers: &api [{url: "http://127.0.0.1:8081/asset/api"}]
-      description: >-
-        Read the ledger's prices of ports. For a window of a day at most, a port
-        has one rate, which gives the amount that the ledger would charge now.
-        Otherwise it has the rates of priceInfos. An aircraft, or a port that is
-        not on the ledger, has no element. 409: the price is no amount of yen.
+      description: |
+        Returns the prices that the ledger has for the requested ports.
+
+        If the request specifies a window of at most one day, each port has a
+        single rate, which yields the amount that the ledger would now charge
+        for that window. Otherwise, each port has the same rates as in its
+        `priceInfos`.
+
+        The response has no element for an aircraft, or for a port that is not
+        on the ledger. Status 409 means that a price cannot be expressed as an
+        amount in yen.
       parameters:
         - $ref: "#/components/parameters/resourceId"
         - $ref: "#/components/parameters/resourceType"
@@ -355,7 +403,7 @@ paths:
         - $ref: "#/components/parameters/effectiveEndTime"
       responses:
         "200":
-          description: Done.
+          description: The request has succeeded.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Resources"}
@@ -371,9 +419,10 @@ paths:
       operationId: reserveAircraft
       servers: *api
       description: >-
-        Reserve an aircraft that the company may fly, and that is not busy. Only
-        this service stores that. The ledger decides when the ports are booked.
-        The same request gets the same id.
+        Reserves an aircraft. The company must be allowed to fly the aircraft,
+        and the aircraft must be free at that time. The reservation is stored
+        only in this service; the ledger checks the aircraft when the ports are
+        booked. Repeating the request returns the same id.
       requestBody:
         required: true
         content:
@@ -381,7 +430,7 @@ paths:
             schema: {$ref: "#/components/schemas/AircraftBooking"}
       responses:
         "200":
-          description: Done.
+          description: The request has succeeded.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/AircraftBooked"}
@@ -398,14 +447,15 @@ paths:
       operationId: cancelAircraft
       servers: *api
       description: >-
-        Cancel the reservation of an aircraft, or those of a group. The
-        reservations of ports stay. A second call succeeds.
+        Cancels the aircraft reservations of a group. With
+        `aircraftReservationIdFlag`, cancels one aircraft reservation. The
+        reservations of ports are not affected. Repeating the request succeeds.
       parameters:
         - $ref: "#/components/parameters/uuid"
         - $ref: "#/components/parameters/aircraftReservationIdFlag"
       responses:
         "200":
-          description: Done.
+          description: The request has succeeded.
         "400": {$ref: "#/components/responses/Wrong"}
         "401": {$ref: "#/components/responses/Unknown"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -418,9 +468,9 @@ paths:
       operationId: listAircraftReservations
       servers: *api
       description: >-
-        List an aircraft's reservations, and its flights on the ledger, that
-        overlap the time asked for (default: from now on). Those of other
-        companies have no group and operator.
+        Lists an aircraft's reservations, and its flights on the ledger, that
+        overlap the requested period. By default, the period starts now. For the
+        entries of other companies, the group and the operator are hidden.
       parameters:
         - $ref: "#/components/parameters/neededAircraftId"
         - $ref: "#/components/parameters/timeFrom"
@@ -431,7 +481,7 @@ paths:
         - $ref: "#/components/parameters/sortColumns"
       responses:
         "200":
-          description: Done.
+          description: The request has succeeded.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/AircraftReservationPage"}
@@ -446,14 +496,16 @@ paths:
       operationId: readAircraftReservation
       servers: *api
       description: >-
-        Read a reservation of this company, or of one that lets it withdraw
-        flights. If this service has not stored it, or it is cancelled, it has
-        no group and aircraft.
+        Returns one aircraft reservation. The reservation must belong to the
+        requesting company, or to a company that has authorised it to withdraw
+        flights (the setting `rescind`). If this service has not stored the
+        reservation, or if it was cancelled, the group and the aircraft are
+        null.
       parameters:
         - $ref: "#/components/parameters/uuid"
       responses:
         "200":
-          description: Done.
+          description: The request has succeeded.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/AircraftReservation"}
@@ -468,8 +520,8 @@ paths:
       operationId: listAircraft
       servers: *api
       description: >-
-        List the registered aircraft that the company owns, or has hired from a
-        company of this service.
+        Lists the registered aircraft that the company owns, or has hired from
+        another company that uses this service.
       parameters:
         - $ref: "#/components/parameters/isRequiredPriceInfo"
         - $ref: "#/components/parameters/perPage"
@@ -478,7 +530,7 @@ paths:
         - $ref: "#/components/parameters/sortColumns"
       responses:
         "200":
-          description: Done.
+          description: The request has succeeded.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/AircraftPage"}
@@ -493,13 +545,13 @@ paths:
       operationId: readAircraft
       servers: *api
       description: >-
-        Read an aircraft that the company owns or has hired.
+        Returns one aircraft that the company owns or has hired.
       parameters:
         - $ref: "#/components/parameters/uuid"
         - $ref: "#/components/parameters/isRequiredPriceInfo"
       responses:
         "200":
-          description: Done.
+          description: The request has succeeded.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Aircraft"}
@@ -513,18 +565,20 @@ paths:
     get:
       operationId: checkHealth
       servers: [{url: "http://127.0.0.1:8081"}]
-      description: Check that the service gets the ledger's newest state.
+      description: Checks that the service receives the ledger's newest state.
       security: []
       responses:
         "200":
-          description: Healthy.
+          description: The service is healthy.
         "429": {$ref: "#/components/responses/TooMany"}
         "503": {$ref: "#/components/responses/NoAnswer"}
   /healthz:
     get:
       operationId: healthz
       servers: [{url: "http://127.0.0.1:8081"}]
-      description: Check the service's health, in the format of perch-web's /healthz.
+      description: >-
+        Checks the service's health. The response has the same format as that of
+        `/healthz` in `perch-web`.
       security: []
       responses:
         "200": {$ref: "#/components/responses/Health"}
@@ -534,11 +588,12 @@ paths:
     get:
       operationId: metrics
       servers: [{url: "http://127.0.0.1:8081"}]
-      description: The numbers of answers and connections, for Prometheus.
+      description: >-
+        Returns counts of responses and connections as Prometheus metrics.
       security: []
       responses:
         "200":
-          description: Prometheus' text format.
+          description: The metrics in the Prometheus text format.
           content:
             text/plain:
               schema: {type: string}
@@ -550,7 +605,11 @@ components:
       type: http
       scheme: bearer
       bearerFormat: JWT
-      description: Needs exp, iss and aud. operator_id names a company or its user.
+      description: >-
+        Unless a request is marked otherwise, it needs a JSON Web Token in the
+        header `Authorization: Bearer TOKEN`. The token must have the claims
+        `exp`, `iss` and `aud`. Its claim `operator_id` identifies a company, or
+        one of a company's users.
     apiKey: {type: apiKey, in: header, name: ASSET-API-Key}
   parameters:
     uuid:
@@ -564,11 +623,11 @@ components:
       in: path
       required: true
       schema: {type: string}
-      description: The dronePortId.
+      description: The `dronePortId` of the port.
     aircraftReservationIdFlag:
       name: aircraftReservationIdFlag
       in: query
-      description: The id is that of one reservation, not of a group.
+      description: If true, `id` is the id of one reservation, not of a group.
       schema: {type: boolean}
     neededAircraftId:
       name: aircraftId
@@ -580,12 +639,12 @@ components:
       name: resourceId
       in: query
       required: true
-      description: Up to 16 dronePortIds, separated by commas.
+      description: Comma-separated list of up to 16 `dronePortId` values.
       schema: {type: string}
     resourceType:
       name: resourceType
       in: query
-      description: 20 port, 30 aircraft.
+      description: Type of the resources (20 = port, 30 = aircraft).
       schema: {type: integer, minimum: 20, maximum: 30}
     effectiveStartTime:
       name: effectiveStartTime
@@ -601,8 +660,9 @@ components:
       name: dronePortReservationIdFlag
       in: query
       description: >-
-        The id is that of one reservation, not of a group. It may be of a company
-        that lets this one withdraw its flights.
+        If true, `id` is the id of one reservation, not of a group. That
+        reservation may belong to another company that has authorised the
+        requesting company to withdraw its flights.
       schema: {type: boolean}
     groupReservationId:
       name: groupReservationId
@@ -632,12 +692,12 @@ components:
     timeFrom:
       name: timeFrom
       in: query
-      description: A reservation starts then or later.
+      description: Only reservations that start at or after this time.
       schema: {type: string, format: date-time}
     timeTo:
       name: timeTo
       in: query
-      description: A reservation ends then or earlier.
+      description: Only reservations that end at or before this time.
       schema: {type: string, format: date-time}
     reserveProviderId:
       name: reserveProviderId
@@ -652,7 +712,7 @@ components:
     manufacturer:
       name: manufacturer
       in: query
-      description: Only ports whose maker's name contains this text.
+      description: Only ports whose manufacturer's name contains this text.
       schema: {type: string, maxLength: 24}
     serialNumber:
       name: serialNumber
@@ -662,71 +722,84 @@ components:
     supportDroneType:
       name: supportDroneType
       in: query
-      description: Only ports whose supportDroneType contains this text.
+      description: Only ports whose `supportDroneType` contains this text.
       schema: {type: string, maxLength: 24}
     portType:
       name: portType
       in: query
-      description: Only these types, with commas. 0 for emergencies only, 1 unmanned, 2 manned.
+      description: >-
+        Only ports of these types, separated by commas (0 = emergencies only, 1
+        = unmanned, 2 = manned).
       schema: {type: string, pattern: "^[0-2](,[0-2])*$"}
     activeStatus:
       name: activeStatus
       in: query
-      description: Only these states, with commas. 1 being prepared, 2 usable, 3 not usable, 4 maintenance.
+      description: >-
+        Only ports with these statuses, separated by commas (1 = in preparation,
+        2 = usable, 3 = not usable, 4 = under maintenance).
       schema: {type: string, pattern: "^[1-4](,[1-4])*$"}
     minLat:
       name: minLat
       in: query
-      description: Southern side of a box, in degrees. Give all four sides, or none.
+      description: >-
+        Southern edge of the area to search, in degrees. Specify all four edges,
+        or none.
       schema: {type: number, minimum: -90, maximum: 90}
     minLon:
       name: minLon
       in: query
-      description: Western side of the box, in degrees.
+      description: Western edge of the area to search, in degrees.
       schema: {type: number, minimum: -180, maximum: 180}
     maxLat:
       name: maxLat
       in: query
-      description: Northern side of the box, in degrees.
+      description: Northern edge of the area to search, in degrees.
       schema: {type: number, minimum: -90, maximum: 90}
     maxLon:
       name: maxLon
       in: query
-      description: Eastern side of the box, in degrees.
+      description: Eastern edge of the area to search, in degrees.
       schema: {type: number, minimum: -180, maximum: 180}
     publicFlag:
       name: publicFlag
       in: query
-      description: Only public, or only hidden ports. Ignored except for the owner.
+      description: >-
+        True selects only public ports, and false only hidden ports. The
+        parameter is ignored unless the owner makes the request.
       schema: {type: boolean}
     isRequiredPriceInfo:
       name: isRequiredPriceInfo
       in: query
-      description: True includes the prices. Otherwise priceInfos is empty.
+      description: >-
+        If true, the response includes prices. Otherwise, `priceInfos` is empty.
       schema: {type: boolean}
     perPage:
       name: perPage
       in: query
-      description: Elements per page. Without pages, a list has 10,000 elements at most.
+      description: >-
+        Number of elements per page. A list that is not paginated has at most
+        10,000 elements.
       schema: {type: integer, minimum: 1, maximum: 100}
     page:
       name: page
       in: query
-      description: Number of the page, from 1. Give it together with perPage.
+      description: Page number, starting at 1. Use it together with `perPage`.
       schema: {type: integer, minimum: 1, maximum: 2147483647}
     sortOrders:
       name: sortOrders
       in: query
-      description: For each of sortColumns, 0 (up) or 1 (down).
+      description: >-
+        Sort direction for each field in `sortColumns`, separated by commas (0 =
+        ascending, 1 = descending).
       schema: {type: string, pattern: "^[01](,[01])*$"}
     sortColumns:
       name: sortColumns
       in: query
-      description: Fields of the elements, separated by commas.
+      description: Comma-separated names of the fields to sort by.
       schema: {type: string, maxLength: 200}
   responses:
     Health:
-      description: ok, or the reasons why not.
+      description: The result of the health check.
       content:
         application/json:
           schema:
@@ -747,40 +820,45 @@ components:
                     error:
                       type: string
                       enum: [ledger]
-                      description: A code that never changes.
+                      description: A stable code, for programs.
                     text:
                       type: string
-                      description: The cause, then the fix.
+                      description: >-
+                        A message that states the cause and how to fix it.
     Wrong:
-      description: The request is malformed, or names something that is not there.
+      description: >-
+        The request is malformed, or refers to something that does not exist.
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Error"}
     Unknown:
-      description: The token or the API key is missing or wrong.
+      description: The token or the API key is missing or invalid.
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Error"}
     Forbidden:
-      description: The company is unknown, or this is not its own.
+      description: >-
+        The company is unknown, or is not permitted to make this request, for
+        example because the reservation or the port belongs to another company.
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Error"}
     Refused:
       description: >-
-        The ledger or the service refuses. Nothing has changed. If a rule of the
-        port refuses (port_rule), errorDetail has its name, its owner's words,
-        and the next free slots that the rules permit.
+        The ledger or the service has refused the request, and nothing has
+        changed. If a rule of the site has refused it (the code `port_rule`),
+        `errorDetail` contains the rule's name, its explanation, and the next
+        free slots that the rules permit.
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Error"}
     TooLarge:
-      description: The body is too long.
+      description: The request body is too large.
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Error"}
     TooMany:
-      description: The company has exceeded its rate limit. Try again.
+      description: The company has exceeded its rate limit. Retry later.
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Error"}
@@ -790,7 +868,9 @@ components:
         application/json:
           schema: {$ref: "#/components/schemas/Error"}
     NoAnswer:
-      description: The outcome is unknown. Send the same request again.
+      description: >-
+        The service is unavailable, or the outcome of the request is unknown.
+        Send the same request again.
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Error"}
@@ -803,20 +883,20 @@ components:
         errorDetail:
           type: string
           minLength: 1
-          description: What happened, and what to do.
+          description: A message that states what failed and what to do.
     Booking:
       type: object
       required: [data]
       properties:
         data:
           type: array
-          description: The reservations to book, all or none.
+          description: The reservations to book. Either all are booked, or none.
           minItems: 1
           maxItems: 32
           items: {$ref: "#/components/schemas/Element"}
         reserveProviderId:
           type: string
-          description: Ignored. The token names the company.
+          description: Ignored, because the token identifies the company.
     Element:
       type: object
       required: [groupReservationId, dronePortId, usageType,
@@ -825,11 +905,11 @@ components:
         groupReservationId:
           type: string
           format: uuid
-          description: The caller's id for the reservations of one trip.
+          description: Id of the group, which the client chooses for one trip.
         dronePortId:
           type: string
           maxLength: 100
-          description: Id of the port, which is one pad on the ledger.
+          description: Id of the port (one pad on the ledger).
         aircraftId:
           type: string
           format: uuid
@@ -837,12 +917,12 @@ components:
         routeReservationId:
           type: string
           format: uuid
-          description: Id of the airway reservation that this belongs to.
+          description: Id of the related airway (route) reservation.
         usageType:
           type: integer
           minimum: 1
           maximum: 3
-          description: 1 take-off, 2 landing, 3 other.
+          description: Purpose (1 = take-off, 2 = landing, 3 = other).
         reservationTimeFrom:
           type: string
           format: date-time
@@ -859,7 +939,8 @@ components:
         dronePortReservationIds:
           type: array
           items: {type: string, format: uuid}
-          description: The ledger's ids, in the order of the request.
+          description: >-
+            Ids of the reservations on the ledger, in the order of the request.
     Change:
       type: object
       required: [dronePortReservationId]
@@ -871,7 +952,7 @@ components:
         dronePortId:
           type: string
           maxLength: 100
-          description: Id of the port, which is one pad on the ledger.
+          description: Id of the port (one pad on the ledger).
         aircraftId:
           type: string
           format: uuid
@@ -879,12 +960,12 @@ components:
         routeReservationId:
           type: string
           format: uuid
-          description: Id of the airway reservation that this belongs to.
+          description: Id of the related airway (route) reservation.
         usageType:
           type: integer
           minimum: 1
           maximum: 3
-          description: 1 take-off, 2 landing, 3 other.
+          description: Purpose (1 = take-off, 2 = landing, 3 = other).
         reservationTimeFrom:
           type: string
           format: date-time
@@ -918,10 +999,10 @@ components:
           type: string
           format: uuid
           nullable: true
-          description: The caller's id for the reservations of one trip.
+          description: Id of the group, which the client chooses for one trip.
         dronePortId:
           type: string
-          description: Id of the port, which is one pad on the ledger.
+          description: Id of the port (one pad on the ledger).
         aircraftId:
           type: string
           format: uuid
@@ -931,12 +1012,12 @@ components:
           type: string
           format: uuid
           nullable: true
-          description: Id of the airway reservation that this belongs to.
+          description: Id of the related airway (route) reservation.
         usageType:
           type: integer
           minimum: 1
           maximum: 3
-          description: 1 take-off, 2 landing, 3 other.
+          description: Purpose (1 = take-off, 2 = landing, 3 = other).
         reservationTimeFrom:
           type: string
           format: date-time
@@ -947,36 +1028,43 @@ components:
           description: End of the reservation.
         dronePortName:
           type: string
-          description: Name of the port, for people.
+          description: Display name of the port.
         aircraftName:
           type: string
           nullable: true
-          description: The serial number on the ledger, unless that is the aircraftId.
+          description: >-
+            The aircraft's serial number on the ledger, unless the serial number
+            is the same as `aircraftId`.
         visDronePortCompanyId:
           type: string
           nullable: true
-          description: Id of the port's company in the VIS, as its owner gave it.
+          description: >-
+            Id of the port's company in the VIS, as entered by the owner.
         reservationActiveFlag:
           type: boolean
-          description: False once it has ended.
+          description: False once the reservation has ended.
         reserveProviderId:
           type: string
           nullable: true
-          description: The same as operatorId.
+          description: The same value as `operatorId`.
         operatorId:
           type: string
           nullable: true
-          description: Id of the company that has booked; null if it is hidden.
+          description: >-
+            Id of the company that made the reservation; null if the id is
+            hidden from the requesting company.
         inactiveTimeFrom:
           type: string
           format: date-time
           nullable: true
-          description: The closure of the pad; in lists only.
+          description: Start of the pad's closure. Present only in lists.
         inactiveTimeTo:
           type: string
           format: date-time
           nullable: true
-          description: End of the closure; null without a closure or an end.
+          description: >-
+            End of the closure; null if there is no closure, or if the closure
+            has no end.
     ReservationList:
       type: object
       additionalProperties: false
@@ -998,39 +1086,41 @@ components:
         perPage:
           type: integer
           nullable: true
-          description: Elements per page; null without pages.
+          description: Elements per page; null if the list is not paginated.
         currentPage:
           type: integer
           nullable: true
-          description: Number of this page, from 1; null without pages.
+          description: Page number, from 1; null if the list is not paginated.
         lastPage:
           type: integer
           nullable: true
-          description: Number of the last page; null without pages.
+          description: Last page number; null if the list is not paginated.
         total:
           type: integer
           nullable: true
-          description: Number of elements on all pages; null without pages.
+          description: Total number of elements; null if not paginated.
     PortChange:
       type: object
       properties:
         dronePortId:
           type: string
           maxLength: 100
-          description: Id of the port, which is one pad on the ledger.
+          description: Id of the port (one pad on the ledger).
         dronePortName:
           type: string
           maxLength: 24
-          description: Name of the port, for people.
+          description: Display name of the port.
         dronePortManufacturerId:
           type: string
           maxLength: 100
-          description: The maker's id. Without dronePortId, POST finds the pad by it.
+          description: >-
+            Id of the manufacturer. If `dronePortId` is missing, `POST /info`
+            uses this id to find the pad.
         portType:
           type: integer
           minimum: 0
           maximum: 2
-          description: 0 for emergencies only, 1 unmanned, 2 manned.
+          description: Type (0 = emergencies only, 1 = unmanned, 2 = manned).
         address:
           type: string
           maxLength: 50
@@ -1038,7 +1128,7 @@ components:
         manufacturer:
           type: string
           maxLength: 24
-          description: Name of the port's maker.
+          description: Name of the port's manufacturer.
         serialNumber:
           type: string
           maxLength: 20
@@ -1046,7 +1136,8 @@ components:
         visDronePortCompanyId:
           type: string
           maxLength: 100
-          description: Id of the port's company in the VIS, as its owner gave it.
+          description: >-
+            Id of the port's company in the VIS, as entered by the owner.
         storedAircraftId:
           type: string
           format: uuid
@@ -1065,7 +1156,7 @@ components:
           type: number
           minimum: 0
           maximum: 100
-          description: Height of the landing surface, as the owner gave it.
+          description: Height of the landing surface, as entered by the owner.
         supportDroneType:
           type: string
           maxLength: 24
@@ -1074,25 +1165,35 @@ components:
           type: integer
           minimum: 1
           maximum: 4
-          description: 1 being prepared, 2 usable, 3 not usable, 4 maintenance.
+          description: >-
+            Status of the port (1 = in preparation, 2 = usable, 3 = not usable,
+            4 = under maintenance).
         inactiveTimeFrom:
           type: string
           format: date-time
-          description: Needed with activeStatus 3 and 4. Now, or in 10 minutes or more.
+          description: >-
+            Start of the closure, which must be now, or at least 10 minutes in
+            the future. Required if `activeStatus` is 3 or 4.
         inactiveTimeTo:
           type: string
           format: date-time
-          description: Needed with activeStatus 4.
+          description: End of the closure. Required if `activeStatus` is 4.
         imageData:
           type: string
-          description: A data URI of png, jpeg or heif, with 2 MiB at most.
+          description: >-
+            A picture of at most 2 MiB, as a data URI in the format PNG, JPEG or
+            HEIF.
         publicFlag:
           type: boolean
-          description: False hides the port from all but the owner. It can still be booked.
+          description: >-
+            If false, only the owner can see the port. A hidden port can still
+            be booked.
         priceInfos:
           type: array
           maxItems: 8
-          description: Prices on the ledger. Their times must not overlap.
+          description: >-
+            Changes of the port's prices on the ledger. The periods of the
+            prices must not overlap.
           items: {$ref: "#/components/schemas/PriceChange"}
     PriceChange:
       type: object
@@ -1102,7 +1203,7 @@ components:
           type: integer
           minimum: 1
           maximum: 3
-          description: 1 add; 2 change; 3 remove.
+          description: Action (1 = add, 2 = change, 3 = remove).
         priceId:
           type: string
           format: uuid
@@ -1112,18 +1213,19 @@ components:
           minimum: 1
           maximum: 7
           description: >-
-            Second, minute, hour, day, week, month or year. Give it together with
-            pricePerUnit, for a unit of whole minutes.
+            Unit of time (1 = second, 2 = minute, 3 = hour, 4 = day, 5 = week, 6
+            = month, 7 = year). Specify it together with `pricePerUnit`. The
+            resulting duration must be a whole number of minutes.
         pricePerUnit:
           type: integer
           minimum: 1
           maximum: 2147483647
-          description: Number of units of priceType that the price pays for.
+          description: Number of time units (`priceType`) that `price` covers.
         price:
           type: integer
           minimum: 0
           maximum: 2147483647
-          description: Yen for pricePerUnit units.
+          description: Price in yen for `pricePerUnit` time units.
         effectiveStartTime:
           type: string
           format: date-time
@@ -1150,26 +1252,28 @@ components:
         primaryRouteOperatorId:
           type: string
           format: uuid
-          description: The same as operatorId.
+          description: The same value as `operatorId`.
         operatorId:
           type: string
           format: uuid
-          description: The operatorId of the port.
+          description: The `operatorId` of the port.
         priceType:
           type: integer
           minimum: 1
           maximum: 7
-          description: "Unit of time, from 1: second, minute, hour, day, week, month, year."
+          description: >-
+            Unit of time (1 = second, 2 = minute, 3 = hour, 4 = day, 5 = week, 6
+            = month, 7 = year).
         pricePerUnit:
           type: integer
           minimum: 1
           maximum: 2147483647
-          description: Number of units of priceType that the price pays for.
+          description: Number of time units (`priceType`) that `price` covers.
         price:
           type: integer
           minimum: 0
           maximum: 2147483647
-          description: Yen for pricePerUnit units.
+          description: Price in yen for `pricePerUnit` time units.
         effectiveStartTime:
           type: string
           format: date-time
@@ -1190,7 +1294,7 @@ components:
       properties:
         dronePortId:
           type: string
-          description: Id of the port, which is one pad on the ledger.
+          description: Id of the port (one pad on the ledger).
     Port:
       type: object
       additionalProperties: false
@@ -1201,15 +1305,18 @@ components:
       properties:
         dronePortId:
           type: string
-          description: That of --port-id, or else PORT or PORT.PAD.
+          description: >-
+            The id that the setting `port-id` assigns to the pad. By default,
+            the id is the site's name for its first pad, such as `haneda`, and
+            `SITE.PAD` for another pad, such as `haneda.B`.
         dronePortName:
           type: string
-          description: Name of the port, for people.
+          description: Display name of the port.
         portType:
           type: integer
           minimum: 0
           maximum: 2
-          description: 0 for emergencies only, 1 unmanned, 2 manned.
+          description: Type (0 = emergencies only, 1 = unmanned, 2 = manned).
         address:
           type: string
           maxLength: 50
@@ -1219,7 +1326,7 @@ components:
           type: string
           maxLength: 24
           nullable: true
-          description: Name of the port's maker.
+          description: Name of the port's manufacturer.
         serialNumber:
           type: string
           maxLength: 20
@@ -1229,7 +1336,8 @@ components:
           type: string
           maxLength: 100
           nullable: true
-          description: Id of the port's company in the VIS, as its owner gave it.
+          description: >-
+            Id of the port's company in the VIS, as entered by the owner.
         storedAircraftId:
           type: string
           format: uuid
@@ -1252,7 +1360,7 @@ components:
           minimum: 0
           maximum: 100
           nullable: true
-          description: Height of the landing surface, as the owner gave it.
+          description: Height of the landing surface, as entered by the owner.
         supportDroneType:
           type: string
           maxLength: 24
@@ -1262,13 +1370,15 @@ components:
           type: integer
           minimum: 1
           maximum: 4
-          description: 1 being prepared, 2 usable, 3 not usable, 4 maintenance.
+          description: >-
+            Status of the port (1 = in preparation, 2 = usable, 3 = not usable,
+            4 = under maintenance).
         scheduledStatus:
           type: integer
           minimum: 3
           maximum: 4
           nullable: true
-          description: The activeStatus of a planned closure, or null.
+          description: The `activeStatus` of a planned closure, or null.
         inactiveTimeFrom:
           type: string
           format: date-time
@@ -1278,14 +1388,20 @@ components:
           type: string
           format: date-time
           nullable: true
-          description: End of the closure; null without a closure or an end.
+          description: >-
+            End of the closure; null if there is no closure, or if the closure
+            has no end.
         operatorId:
           type: string
           format: uuid
-          description: A UUID for the company that has described the port, or for the port.
+          description: >-
+            A UUID that identifies the company that has described the port, or
+            otherwise the port itself.
         publicFlag:
           type: boolean
-          description: False hides the port from all but the owner. It can still be booked.
+          description: >-
+            If false, only the owner can see the port. A hidden port can still
+            be booked.
         updateTime:
           type: string
           format: date-time
@@ -1294,11 +1410,11 @@ components:
         priceInfos:
           type: array
           items: {$ref: "#/components/schemas/Price"}
-          description: The port's prices, as rates.
+          description: The port's prices, each as yen per unit of time.
         imageData:
           type: string
           nullable: true
-          description: A picture, as a data URI. Not in lists.
+          description: A picture, as a data URI. Omitted in lists.
     PortList:
       type: object
       additionalProperties: false
@@ -1320,19 +1436,19 @@ components:
         perPage:
           type: integer
           nullable: true
-          description: Elements per page; null without pages.
+          description: Elements per page; null if the list is not paginated.
         currentPage:
           type: integer
           nullable: true
-          description: Number of this page, from 1; null without pages.
+          description: Page number, from 1; null if the list is not paginated.
         lastPage:
           type: integer
           nullable: true
-          description: Number of the last page; null without pages.
+          description: Last page number; null if the list is not paginated.
         total:
           type: integer
           nullable: true
-          description: Number of elements on all pages; null without pages.
+          description: Total number of elements; null if not paginated.
     Resources:
       type: object
       additionalProperties: false
@@ -1349,21 +1465,22 @@ components:
       properties:
         resourceId:
           type: string
-          description: The dronePortId.
+          description: The `dronePortId` of the port.
         resourceType:
           type: integer
           enum: [20]
-          description: Always 20, a port.
+          description: Always 20, which means a port.
         priceInfos:
           type: array
           items: {$ref: "#/components/schemas/Price"}
-          description: The port's prices, as rates.
+          description: The port's prices, each as yen per unit of time.
         isExact:
           type: boolean
           description: >-
-            Only for a window; not in the published service. False: the amount
-            depends on the movement, the aircraft, or whether the flight is a round
-            trip, and this is the highest one.
+            Present only if the request specifies a window. False if the amount
+            depends on the movement, on the aircraft, or on whether the flight
+            is a round trip; the rate then yields the highest possible amount.
+            The published service does not have this field.
     AircraftBooking:
       type: object
       required: [groupReservationId, aircraftId, reservationTimeFrom,
@@ -1372,7 +1489,7 @@ components:
         groupReservationId:
           type: string
           format: uuid
-          description: The caller's id for the reservations of one trip.
+          description: Id of the group, which the client chooses for one trip.
         aircraftId:
           type: string
           format: uuid
@@ -1409,7 +1526,7 @@ components:
           type: string
           format: uuid
           nullable: true
-          description: The caller's id for the reservations of one trip.
+          description: Id of the group, which the client chooses for one trip.
         aircraftId:
           type: string
           format: uuid
@@ -1418,7 +1535,7 @@ components:
         aircraftName:
           type: string
           nullable: true
-          description: The serial number on the ledger.
+          description: The aircraft's serial number on the ledger.
         reservationTimeFrom:
           type: string
           format: date-time
@@ -1430,11 +1547,13 @@ components:
         reserveProviderId:
           type: string
           nullable: true
-          description: The same as operatorId.
+          description: The same value as `operatorId`.
         operatorId:
           type: string
           nullable: true
-          description: Id of the company that has booked; null if it is hidden.
+          description: >-
+            Id of the company that made the reservation; null if the id is
+            hidden from the requesting company.
     AircraftReservationPage:
       type: object
       additionalProperties: false
@@ -1447,19 +1566,19 @@ components:
         perPage:
           type: integer
           nullable: true
-          description: Elements per page; null without pages.
+          description: Elements per page; null if the list is not paginated.
         currentPage:
           type: integer
           nullable: true
-          description: Number of this page, from 1; null without pages.
+          description: Page number, from 1; null if the list is not paginated.
         lastPage:
           type: integer
           nullable: true
-          description: Number of the last page; null without pages.
+          description: Last page number; null if the list is not paginated.
         total:
           type: integer
           nullable: true
-          description: Number of elements on all pages; null without pages.
+          description: Total number of elements; null if not paginated.
     Aircraft:
       type: object
       additionalProperties: false
@@ -1472,7 +1591,7 @@ components:
           description: Id of the aircraft.
         aircraftName:
           type: string
-          description: The serial number on the ledger.
+          description: The aircraft's serial number on the ledger.
         maxTakeoffWeight:
           type: number
           nullable: true
@@ -1480,7 +1599,7 @@ components:
         ownerType:
           type: integer
           enum: [1, 2]
-          description: 1 the company's own, 2 hired.
+          description: Ownership (1 = owned by the company, 2 = hired).
         ownerId:
           type: string
           format: uuid
@@ -1488,7 +1607,7 @@ components:
         operatorId:
           type: string
           format: uuid
-          description: The same as ownerId.
+          description: The same value as `ownerId`.
         publicFlag:
           type: boolean
           description: Always true.
@@ -1514,19 +1633,19 @@ components:
         perPage:
           type: integer
           nullable: true
-          description: Elements per page; null without pages.
+          description: Elements per page; null if the list is not paginated.
         currentPage:
           type: integer
           nullable: true
-          description: Number of this page, from 1; null without pages.
+          description: Page number, from 1; null if the list is not paginated.
         lastPage:
           type: integer
           nullable: true
-          description: Number of the last page; null without pages.
+          description: Last page number; null if the list is not paginated.
         total:
           type: integer
           nullable: true
-          description: Number of elements on all pages; null without pages.
+          description: Total number of elements; null if not paginated.
     Environment:
       type: object
       additionalProperties: false
@@ -1535,7 +1654,7 @@ components:
       properties:
         dronePortId:
           type: string
-          description: Id of the port, which is one pad on the ledger.
+          description: Id of the port (one pad on the ledger).
         windSpeed:
           type: number
           nullable: true
