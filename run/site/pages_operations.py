@@ -35,43 +35,57 @@ GROUPS = (
 )
 NO_END = 255  # `until` of an operation that no protocol version has replaced
 UNDECLARED = ("role", "malformed")  # any operation can have these refusals
+PARTIES = "../glossary.md#parties-and-programs"
 SIGNERS = {
-    "operator": "an operator",
-    "controller": "the port's controller",
-    "authority": "the authority",
-    "node": "a node",
+    "operator": f"an [operator]({PARTIES})",
+    "controller": f"the port's [controller]({PARTIES})",
+    "authority": f"the [authority]({PARTIES})",
+    "node": f"a [node]({PARTIES})",
 }
 INTRODUCTION = """\
-An operation is one request to the ledger. A transaction has up to 64 operations, and is atomic
-unless it asks for a result for each. [The wallet](../commands/perch-wallet.md), the desk and the
-client libraries build operations for you."""
+This section has a page for each operation of the ledger, with its rules, fields and refusal codes.
+An *operation* is one request to the ledger, such as a reservation. A *transaction* contains up to
+64 operations that are signed together. It is atomic, unless it requests a separate result for each
+operation. [The wallet](../commands/perch-wallet.md), the booking desk and the client libraries
+build operations for you. [The glossary](../glossary.md) defines the terms that these pages use."""
 REPLACED = """\
-A program that reads old blocks also meets the earlier forms of these operations. No client sends
-them, and the newest protocol version refuses them as `malformed`."""
+Blocks from earlier protocol versions can contain the following older forms of operations, so a
+program that reads such blocks must decode them. Clients do not send them, and the newest protocol
+version refuses them with `malformed`."""
 CONVENTIONS = """\
 ## Refusals of any operation
 
+The page of an operation lists its specific refusals. In addition, these codes are possible:
+
 - [`role`](../refusals.md#role), [`device_role`](../refusals.md#device_role) and
-  [`suspended`](../refusals.md#suspended): the key may not sign the operation.
-- [`malformed`](../refusals.md#malformed): a field is invalid, or the protocol version in force
-  lacks the operation.
-- [`full`](../refusals.md#full): a table of the ledger, or the work for one block, is at its limit.
-- [`rolled_back`](../refusals.md#rolled_back): another operation of the transaction was refused.
-- [`expired`](../refusals.md#expired) and [`replay`](../refusals.md#replay): the transaction is
-  outside its validity, or its id was used with other content.
-- [`approvals`](../refusals.md#approvals) and [`proposals`](../refusals.md#proposals): more keys of
-  the authority must sign, or too many proposals wait.
+  [`suspended`](../refusals.md#suspended): The signing key is not permitted to sign the operation.
+- [`malformed`](../refusals.md#malformed): A field is invalid, or the operation does not exist in
+  the network's current protocol version.
+- [`full`](../refusals.md#full): One of the ledger's tables is full, or the block has reached the
+  limit on the work that one block may contain.
+- [`rolled_back`](../refusals.md#rolled_back): Another operation in the same atomic transaction was
+  refused.
+- [`expired`](../refusals.md#expired): The transaction is outside its validity period.
+- [`replay`](../refusals.md#replay): The transaction's id has already been used for a transaction
+  with different content.
+- [`approvals`](../refusals.md#approvals): Further keys of the authority must sign the change.
+- [`proposals`](../refusals.md#proposals): Too many of the authority's changes are already waiting
+  for further signatures.
 
 ## How to read the examples
 
-alice and bob are operators, and haneda and kansai are ports. `--config` selects who signs.
-A word such as `$LANDING` stands for an id or a key that an earlier command has printed.
-Each command is granted, unless the comment below it names a refusal.
+In the examples, `alice` and `bob` are operators (companies that fly aircraft), and `haneda` and
+`kansai` are ports (sites with landing pads). There are two kinds of examples.
 
-A timeline has one transaction in each line: the time, the signer, the operation with its main
-fields, and after the arrow the result. R1, T1 and L1 name a reservation, a take-off and a landing.
+**Wallet commands.** The option `--config` selects who signs the transaction. A variable such as
+`$LANDING` stands for an id or a key that an earlier command has printed. Each command is granted,
+unless a comment below it gives a refusal code.
 
-In the tables of fields, "Unix ms" means milliseconds since 1970-01-01 UTC."""
+**Timelines.** Each line shows one transaction: the time, the signer, the operation with its main
+fields and, after the arrow, the result. R1 is a single reservation, and T1 and L1 are the take-off
+and the landing of a flight. `haneda/A` means pad A of the port `haneda`.
+
+In the tables of fields, "Unix ms" means milliseconds since 1970-01-01 00:00 UTC."""
 
 
 def all_operations(root):
@@ -121,16 +135,15 @@ def summary(name, rule, example):
     facts = {"Signed by": " or ".join(SIGNERS[role] for role in rule.roles)}
     if rule.devices:
         roles = ", ".join(f"`{role}`" for role in rule.devices)
-        facts["[Device roles](../../explanation/ownership.md#devices)"] = roles
-        facts["While suspended"] = (
-            "may be signed" if rule.suspended or rule.suspended_later else "refused"
-        )
+        facts["[Device roles](../../explanation/ownership.md#devices) that may sign"] = roles
+        permitted = rule.suspended or rule.suspended_later
+        facts["A suspended party may sign"] = "yes" if permitted else "no"
     if commands := dict.fromkeys(re.findall(r"(?m)^perch-wallet ([\w-]+)", example)):
         facts["Wallet commands in the example"] = ", ".join(
             f"[`{command}`](../commands/perch-wallet.md#{command})" for command in commands
         )
     encoding = os.path.relpath("schemas/messages.md", FOLDER)
-    facts["Encoding"] = f"[`op_{name}`]({encoding}#op_{name}), operation {rule.op}"
+    facts["Encoding"] = f"[`op_{name}`]({encoding}#op_{name}), operation number {rule.op}"
     return "\n".join(f"- **{label}:** {value}" for label, value in facts.items())
 
 
@@ -193,8 +206,8 @@ def operation_page(name, rule):
 def replaced_list():
     encoding = os.path.relpath("schemas/messages.md", FOLDER)
     return "\n".join(
-        f"- [`{name}`]({encoding}#op_{name}), operation {rule.op}: "
-        f"now [`{(now := name.rpartition('_v')[0])}`]({now}.md)."
+        f"- [`{name}`]({encoding}#op_{name}), operation number {rule.op}: "
+        f"replaced by [`{(now := name.rpartition('_v')[0])}`]({now}.md)."
         for name, rule in sorted(all_operations(ROOT).items())
         if rule.until != NO_END
     )
