@@ -19,10 +19,10 @@ GENERAL = {
     "device_role": "any operation that a device signs",
 }
 RETRY = {
-    "NEVER": "does not help until the cause is removed",
-    "LATER": "can help, after a pause",
-    "OTHER_NODE": "can help at another node",
-    "OTHER_OR_LATER": "can help at another node, or after a pause",
+    "NEVER": "Retrying does not help until the cause is fixed.",
+    "LATER": "Retrying after a pause may succeed.",
+    "OTHER_NODE": "Retrying at another node may succeed.",
+    "OTHER_OR_LATER": "Retrying at another node, or after a pause, may succeed.",
 }
 
 
@@ -66,7 +66,7 @@ def notes(name):
     return dict(zip(parts[1::2], parts[2::2]))
 
 
-def cause_item(conditions, message, label="With details: "):
+def cause_item(conditions, message, label="Message with details: "):
     names = conditions_of(conditions).get("op")
     if names:
         label = ", ".join(f"`{name}`" for name in names) + " – "
@@ -92,13 +92,13 @@ def refusals_page():
         if code not in texts:
             sys.exit(f"run/site/refusals.txt: explain the refusal under a line `== {code}`")
         items = [cause_item(*row) for row in specific.get(code, [])]
-        items.insert(0, cause_item("", message, "In general: " if items else "Message: "))
+        items.insert(0, cause_item("", message, "General message: " if items else "Message: "))
         sources = [GENERAL[code]] if code in GENERAL else []
         sources += operation_links(rules, code)
         summary = [f"See `{command}`." for (command,) in commands.get(code, [])]
         summary += [
-            f"A retry {RETRY[retry]}.",
-            f"Number {number}, returned for {', '.join(sources)}.",
+            RETRY[retry],
+            f"This code has the number {number}, and is returned for {', '.join(sources)}.",
         ]
         blocks += [f"## {code}", texts[code], "\n".join(items), " ".join(summary)]
     source = "run/site/refusals.txt, and refusals.def and causes.def in shared/contract"
@@ -109,9 +109,9 @@ def errors_page():
     texts, shared = notes("errors"), {row[1] for row in refusals()}
     blocks = [texts["introduction"]]
     for name, code, retry, message in sorted(rows("shared/base/err.h", "X")[1:]):
-        summary = f"A retry {RETRY[retry]}. In libperch: `PERCH_ERR_{name}`."
+        summary = f"{RETRY[retry]} In libperch, this error is `PERCH_ERR_{name}`."
         if code in shared:
-            summary += f" In a receipt, this code is [the ledger's refusal](refusals.md#{code})."
+            summary += f" If the code is in a receipt, see [the refusal](refusals.md#{code})."
         sentence = link_pages(escape(message[0].upper() + message[1:]), REFERENCE) + "."
         blocks += [f"## {code}", sentence, texts.get(code), summary]
     return document("Errors and exit codes", "run/site/errors.txt and shared/base/err.h", blocks)
