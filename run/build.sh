@@ -1,29 +1,34 @@
 #!/bin/sh
-# Build Perch in build/<name>. The programs are in build/<name>/bin, and those
-# of the tests in build/<name>/tests.
+# Build Perch in build/<name>. The programs are written to build/<name>/bin, and
+# the test programs to build/<name>/tests.
 #
 # usage:
-#   run/build.sh            release: optimised, as it is installed
-#   run/build.sh package    release, without the tests
-#   run/build.sh bench      these, and the programs of the benchmarks
+#   run/build.sh            release: the optimised programs and their tests
+#   run/build.sh package    the optimised programs, without the tests
+#   run/build.sh bench      the optimised programs and the benchmark programs
 #   run/build.sh programs   the programs, as a quick build
-#   run/build.sh short      these, and the tests of the short run
+#   run/build.sh short      the programs and the tests of the short test run
+#                           (run/test.sh), as a quick build
 #   run/build.sh dev        without optimisation, for a debugger
 #   run/build.sh asan       with the address and undefined behaviour sanitizers
 #   run/build.sh tsan       with the thread sanitizer
 #   run/build.sh arm64      the programs for arm64, with the cross compiler
 #   run/build.sh NAME TARGET...
-#                           only these targets, as in `release unit_block`
+#                           only the given targets of the build NAME, as in
+#                           `run/build.sh release unit_block`
 #
-# The first five share build/release. A quick build compiles several files as
-# one unit, with -O1, in about half the time. The first three replace it with a
-# full build: single files, with -O2. `programs` and `short` keep a full build.
+# The builds `release`, `package`, `bench`, `programs` and `short` all use the
+# directory build/release. A full build compiles each file separately with -O2.
+# A quick build compiles several files as one unit with -O1, and takes about half
+# the time. `release`, `package` and `bench` replace a quick build with a full
+# build. `programs` and `short` never replace a full build with a quick build.
 #
-# `programs` and `package` leave out a part whose library is missing, and say
-# so. For the other builds, a missing library is an error.
+# If the library of an optional part is missing, `programs` and `package` skip
+# that part and print a message. All other builds fail.
 #
-# With PERCH_WERROR=ON in the environment, a warning is an error from then on.
-# That is the default of dev, asan and tsan.
+# Set the environment variable PERCH_WERROR=ON to treat compiler warnings as
+# errors. The build directory keeps this setting for later builds. It is the
+# default for `dev`, `asan` and `tsan`.
 set -eu
 cd "$(dirname "$0")/.."
 

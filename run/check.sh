@@ -1,13 +1,14 @@
 #!/bin/sh
-# Check the source code itself, in seconds: format, linters, layers, purity,
-# sizes, forbidden calls, links and generated files. `planted` tests the checks
-# themselves. Each finding is "file:line: what is wrong; the fix".
+# Run static checks on the source code: formatting, linters, dependencies between
+# layers, purity, sizes of files and functions, forbidden calls, links and
+# generated files. Most checks take seconds. The check `planted` tests the other
+# checks. Each finding has the form "file:line: what is wrong; the fix".
 #
 # usage:
-#   run/check.sh            run all checks of tests/source
-#   run/check.sh layers     run one of them
-#   run/check.sh --write    renew the generated files, after a change of a
-#                           schema, an operation, a help text or a translated text
+#   run/check.sh            run all checks in tests/source
+#   run/check.sh layers     run one check, in this example `layers`
+#   run/check.sh --write    update the generated files after you change a schema,
+#                           an operation, a help text or a translated text
 set -u
 cd "$(dirname "$0")/.." || exit 1
 python=$(run/python.sh) || exit 1

@@ -1,27 +1,31 @@
 #!/bin/sh
-# Run a client of any language against the faults of a network: nodes that are
-# down, behind, restarted or lying, and messages that get lost.
+# Test how your own client, in any language, handles the faults of a network:
+# lost messages, and nodes that are down, lagging, restarted or Byzantine.
 #
 # usage:
 #   run/conformance.sh [--books] COMMAND...
 #   run/conformance.sh venv/bin/python schemas/observers/observer.py
 #   run/conformance.sh node my_client.mjs
 #
-# The command gets one more argument: the path of a genesis. For each final
-# block, from height 1 on, it prints a line "HEIGHT HASH" to standard output at
-# once, in order, without a gap, and for ever.
+# COMMAND starts your client. The script appends one argument, the path of a
+# genesis file. The client must print a line "HEIGHT HASH" to standard output for
+# each final block, starting at height 1. It must print the lines without
+# buffering, in order and without gaps, and keep running until it is stopped.
 #
-# With --books, it may also get these arguments, and then prints one line. Times
-# are milliseconds. tests/support/booker.py is such a client.
+# With --books, the script also calls the client with the following arguments,
+# and expects one line of output. START and END are times in milliseconds. For an
+# example client, see tests/support/booker.py.
 #   GENESIS reserve KEY_FILE PORT PAD START END
-#       "reserved ID" or "refused WORD"
+#       print "reserved ID", or "refused CODE" with the refusal code
 #   GENESIS inquire KEY@ENDPOINT PORT START END
-#       "reservations ID..."; nothing if this evaluator's answer is false
+#       query the evaluator at KEY@ENDPOINT, and print "reservations ID...";
+#       print nothing if the evaluator's response is false
 #
-# Each case starts the command again, and takes some seconds. All cases run with
-# each consensus engine, at the same time, which takes two to three minutes. The
-# engine etcd needs etcd: run/setup.sh etcd. Exit codes: 0 the client passed
-# all cases, 1 it did not, 2 wrong usage.
+# Each test case restarts the client and takes a few seconds. The cases run on all
+# consensus engines in parallel, which takes two to three minutes in total. The
+# engine `etcd` needs an etcd server, which `run/setup.sh etcd` installs.
+#
+# Exit codes: 0 the client passed all cases; 1 it failed a case; 2 wrong usage.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)
 usage() {
@@ -35,7 +39,7 @@ case ${1:-} in
 "" | -*) usage 2 >&2 ;;
 esac
 command -v "$1" >/dev/null || {
-	echo "run/conformance.sh: there is no program $1; give the command that" \
+	echo "run/conformance.sh: program $1 not found; give the command that" \
 		"starts your client" >&2
 	exit 2
 }

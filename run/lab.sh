@@ -1,10 +1,11 @@
 #!/bin/sh
-# Build the laboratory: one HTML file in which the real engines run, offline and
-# without a server. Install missing packages. The first run takes a minute.
+# Build the consensus laboratory: a single HTML file that runs Perch's consensus
+# engines in a browser, without a server or a network connection. The script
+# installs missing packages. The first build takes about a minute.
 #
 # usage:
-#   run/lab.sh         build it, and print where it is; perch-web of the same
-#                      build then serves it at /lab
+#   run/lab.sh         build the laboratory and print its address; perch-web from
+#                      the same build then also serves it at /lab
 #   run/lab.sh FILE    also copy it to FILE, for example on a USB stick
 set -eu
 
@@ -18,7 +19,7 @@ case ${1:-} in
 -*) usage 2 >&2 ;;
 esac
 [ $# = 0 ] || [ -d "$(dirname "$1.")" ] || {
-	echo "run/lab.sh: $(dirname "$1.") is no folder; make it first" >&2
+	echo "run/lab.sh: $(dirname "$1.") is not a directory; create it first" >&2
 	exit 2
 }
 copy=${1:+$(realpath "$1")}

@@ -1,13 +1,13 @@
 #!/bin/sh
-# Make the Debian packages perch and libperch-dev in build/release/package. To
-# install Perch: apt install ./build/release/package/perch_*.deb
+# Build the Debian packages perch and libperch-dev in build/release/package. To
+# install Perch afterwards, run: apt install ./build/release/package/perch_*.deb
 #
 # usage:
 #   run/package.sh                build Perch and package it
 #   run/package.sh BUILD          package the existing build in directory BUILD,
-#                                 with the laboratory if it has that
-#   run/package.sh --arch arm64   build with the cross compiler; the packages
-#                                 are in build/arm64/package
+#                                 including the laboratory if it was built there
+#   run/package.sh --arch arm64   build with the cross compiler, and write the
+#                                 packages to build/arm64/package
 set -eu
 cd "$(dirname "$0")/.."
 
@@ -30,10 +30,10 @@ pages() {
 native=$(dpkg --print-architecture)
 arch=$native
 if [ "${1:-}" = --arch ]; then
-	[ $# = 2 ] || fail "--arch takes one name and no BUILD: --arch arm64"
+	[ $# = 2 ] || fail "--arch takes one architecture, like arm64, and excludes BUILD"
 	arch=$2
 	[ "$arch" = arm64 ] || [ "$arch" = "$native" ] ||
-		fail "cannot build for '$arch'; use --arch arm64, or no --arch for $native"
+		fail "cannot build for '$arch'; use --arch arm64, or omit --arch for $native"
 	shift 2
 fi
 [ $# -le 1 ] || usage 2 >&2
@@ -42,7 +42,7 @@ case ${1:-} in
 -*) usage 2 >&2 ;;
 esac
 [ $# = 0 ] || [ ! -e "$1/QUICK" ] ||
-	fail "$1 is a quick build, with -O1; leave out BUILD to build with -O2"
+	fail "$1 is a quick build (-O1); omit BUILD to make a full build (-O2)"
 if [ "$arch" = "$native" ]; then
 	run/setup.sh package
 	[ $# = 1 ] || run/build.sh package
@@ -60,13 +60,13 @@ export PERCH_BUILD PERCH_SYSROOT
 # dpkg sorts 1.2.0~rc.1 before 1.2.0.
 version=$($emulator "$PERCH_BUILD/bin/perch-node" --version | cut -d' ' -f2 | tr - '~')
 [ -n "$version" ] ||
-	fail "$PERCH_BUILD has no programs that run here; leave out BUILD to build them"
+	fail "$PERCH_BUILD has no programs that run on this machine; omit BUILD to build them"
 left_out=$(sed -n 's/^PERCH_LEFT_OUT:INTERNAL=//p' "$PERCH_BUILD/CMakeCache.txt" |
 	sed 's/;\{0,1\}PERCH_TESTS//;s/;/, /g')
 [ -z "$left_out" ] ||
-	fail "a package has all parts, but $PERCH_BUILD lacks $left_out; cmake $PERCH_BUILD says why"
+	fail "a package needs all parts, but $PERCH_BUILD lacks $left_out; see cmake $PERCH_BUILD"
 [ -f "$PERCH_BUILD/share/perch/check.html" ] ||
-	fail "the booking desk needs its verifier: PERCH_BUILD=$PERCH_BUILD run/verifier.sh"
+	fail "the desk's verifier is missing; run: PERCH_BUILD=$PERCH_BUILD run/verifier.sh"
 place=$PERCH_BUILD/package
 debian=$place/perch/debian
 

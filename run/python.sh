@@ -1,9 +1,10 @@
 #!/bin/sh
-# Print the path of the Python that runs Perch's scripts and tests. Exit with 1
-# if there is no Python 3.10 or newer.
+# Print the path of the Python interpreter that runs Perch's scripts and tests.
+# The exit code is 1 if Python 3.10 or newer is not installed.
 #
-# The system's Python comes first, because only it has the modules of the
-# system's packages. The variable PYTHON names another one, such as conda's.
+# The script prefers the system's Python, because only that interpreter can import
+# the modules that the system's packages provide. To use another interpreter, such
+# as conda's, set the environment variable PYTHON to its path.
 #
 # usage:
 #   run/python.sh
@@ -22,6 +23,6 @@ for name in "${PYTHON:-/usr/bin/python3}" python3 python3.14 python3.13 \
 	"$name" -IS -c 'import sys; sys.exit(sys.version_info < (3, 10))' \
 		2>/dev/null && command -v "$name" && exit
 done
-echo "run/python.sh: there is no Python 3.10 or newer; run/setup.sh installs" \
-	"it, or set PYTHON to its path" >&2
+echo "run/python.sh: Python 3.10 or newer was not found; install it with" \
+	"run/setup.sh, or set PYTHON to its path" >&2
 exit 1

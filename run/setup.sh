@@ -1,44 +1,49 @@
 #!/bin/sh
-# Look for the programs and libraries that Perch needs. If all are there, do
-# nothing. Otherwise install the missing ones with apt (Debian, Ubuntu), or name
-# them. No service is started, stopped or left enabled at boot: Perch's scripts
-# run their own servers, and end them.
+# Check for the programs and libraries that Perch needs, and install the missing
+# ones with apt (Debian, Ubuntu). Without apt, the script lists what is missing.
+# It does not start or stop any service, and leaves no new service enabled at
+# boot, because Perch's scripts start and stop their own servers.
 #
 # The build needs GCC 16 (or Clang 22) and CMake 4.4, and the linters need
 # Node.js 26. This script does not replace an older version that is installed.
 #
-# The variables CMAKE_PREFIX_PATH, CC and PYTHON name libraries, a compiler and
-# a Python in other places. Exit codes: 0 the command can go on, perhaps without
-# optional parts; 1 something that it needs is missing; 2 wrong usage.
+# To use libraries, a compiler or a Python interpreter in another location, set
+# the environment variable CMAKE_PREFIX_PATH, CC or PYTHON.
+#
+# Exit codes: 0 all required packages are present, although optional ones may be
+# missing; 1 a required package is missing; 2 wrong usage.
 #
 # usage:
-#   run/setup.sh            all packages, also those of the tests
-#   run/setup.sh programs   only those that build and run Perch
-#   run/setup.sh demo       these, and if possible the tools for the booking desk
-#                           and what the examples need
-#   run/setup.sh short      those of the short run of run/test.sh
+#   run/setup.sh            the packages to build, run and test Perch
+#   run/setup.sh programs   only the packages to build and run Perch
+#   run/setup.sh demo       like `programs`, plus the tools to build the booking
+#                           desk and the examples' dependencies, if available
+#   run/setup.sh short      the packages for the short run of run/test.sh
 #   run/setup.sh etcd       etcd, for `run/cluster.sh --engine etcd`
-#   run/setup.sh docks      the broker Mosquitto, for simulated docks
+#   run/setup.sh docks      the MQTT broker Mosquitto, for simulated docks
 #   run/setup.sh peers      etcd and PostgreSQL, for `run/bench.sh --peers`
-#   run/setup.sh browser    Chromium, which tests the page, and Leaflet
-#   run/setup.sh browsers   Firefox and WebKit, for `run/test.sh browsers`. Debian
-#                           has no geckodriver: micromamba gets it from conda-forge
-#   run/setup.sh lint       the linters of run/check.sh, into build/lint. This
+#   run/setup.sh browser    Chromium and Leaflet, for the tests of the web pages
+#   run/setup.sh browsers   Firefox and WebKit, for `run/test.sh browsers`, and
+#                           geckodriver from conda-forge, using micromamba
+#   run/setup.sh lint       the linters of run/check.sh, into build/lint; this
 #                           needs root only if Node.js or npm is missing
 #   run/setup.sh site       MkDocs, Doxygen and TypeDoc, for run/site.sh
 #   run/setup.sh tidy       clang-tidy 22, for `run/check.sh tidy`
 #   run/setup.sh coverage   gcovr, for `run/test.sh coverage`
-#   run/setup.sh proof      CBMC 6, for `run/test.sh proof`. Unless it is there,
-#                           unpack that of Debian 13 into build/cbmc
+#   run/setup.sh proof      CBMC 6, for `run/test.sh proof`; if it is missing,
+#                           Debian 13's package is unpacked into build/cbmc
 #   run/setup.sh container  Podman and its helpers, for `run/test.sh container`
-#   run/setup.sh systemd    systemd-nspawn and mmdebstrap, for `run/test.sh systemd`
-#   run/setup.sh package    the tools of run/package.sh
-#   run/setup.sh wasm       clang and the other tools of run/lab.sh and
-#                           run/verifier.sh
-#   run/setup.sh arm64      all packages, a cross compiler and QEMU; unpack the
-#                           libraries for arm64 into build/arm64/root
-#   run/setup.sh --check WORD
-#                           install and print nothing; only set the exit code
+#   run/setup.sh systemd    systemd-nspawn and mmdebstrap, for
+#                           `run/test.sh systemd`
+#   run/setup.sh package    the tools for run/package.sh
+#   run/setup.sh wasm       Clang and the other WebAssembly tools, for run/lab.sh
+#                           and run/verifier.sh
+#   run/setup.sh arm64      the packages to build and test Perch, a cross compiler
+#                           and QEMU; also unpack the libraries for arm64 into
+#                           build/arm64/root
+#   run/setup.sh --check SET
+#                           only check one of the sets above, such as `wasm`, and
+#                           set the exit code; install and print nothing
 set -eu
 cd "$(dirname "$0")/.."
 
@@ -339,8 +344,8 @@ advise() {
 	all="$needed
 $wanted"
 	if ! has debian "" apt; then
-		echo "This script installs with apt only. These names of other" \
-			"systems are not tried:"
+		echo "This script installs packages only with apt. On other systems, use" \
+			"one of these commands, which the project has not tried:"
 		dnf=$(echo "$all" | column 4) pacman=$(echo "$all" | column 5)
 		[ -z "$dnf" ] || echo "  dnf install $dnf"
 		[ -z "$pacman" ] || echo "  pacman -S --needed $pacman"
@@ -351,10 +356,10 @@ $wanted"
 	# shellcheck disable=SC2086
 	if [ -z "$absent" ]; then
 		echo "The packages are installed ($(echo "$all" | column 3)), but" \
-			"too old, or hidden by PATH, CC or PYTHON."
+			"they are too old, or PATH, CC or PYTHON selects other versions."
 	elif [ -z "$(offered $absent)" ]; then
-		echo "The sources of apt do not have $absent. On Ubuntu, switch" \
-			"the component universe on."
+		echo "The sources of apt do not have $absent. On Ubuntu, enable" \
+			"the component universe."
 	else
 		echo "Run this as root, or with sudo in a terminal, to install" \
 			"$absent: $PWD/run/setup.sh${word:+ $word}"
@@ -420,13 +425,13 @@ fi
 if [ -n "$needed" ]; then
 	echo "run/setup.sh: this machine lacks"
 	name "$needed"
-	[ -z "$wanted" ] || { echo "and these optional ones" && name "$wanted"; }
-	has compiler || echo "Without a compiler, every header counts as missing."
+	[ -z "$wanted" ] || { echo "and these optional dependencies" && name "$wanted"; }
+	has compiler || echo "Headers cannot be checked without a compiler, so all are listed."
 	advise
 	echo "For libraries in another prefix, set CMAKE_PREFIX_PATH. Or $container"
 	exit 1
 elif [ -n "$wanted" ]; then
-	echo "setup: going on without"
+	echo "setup: continuing without these optional dependencies:"
 	name "$wanted"
 	advise
 fi >&2
@@ -437,7 +442,7 @@ fi >&2
 if [ "$word" = browsers ] && ! command -v geckodriver >/dev/null &&
 	[ ! -x build/geckodriver/bin/geckodriver ]; then
 	command -v micromamba >/dev/null || {
-		echo "run/setup.sh: install Mozilla's geckodriver, or micromamba to fetch it" >&2
+		echo "run/setup.sh: install Mozilla's geckodriver, or micromamba to download it" >&2
 		exit 1
 	}
 	micromamba create --quiet --yes --prefix "$PWD/build/geckodriver" \

@@ -1,10 +1,10 @@
 #!/bin/sh
-# Build the manual, run/docs, into a site with navigation and search. The site
-# needs no server and no network. Install missing packages. A broken link is an
-# error.
+# Build the manual in run/docs as a web site with navigation and search. The site
+# works without a server or a network connection. The script installs missing
+# packages, and fails if the manual has a broken link.
 #
 # usage:
-#   run/site.sh        build it in build/site, and print its address
+#   run/site.sh        build the site in build/site, and print its address
 set -eu
 cd "$(dirname "$0")/.."
 

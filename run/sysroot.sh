@@ -1,14 +1,15 @@
 #!/bin/sh
-# Unpack Debian's libraries for arm64 into build/arm64/root, for the cross
-# compiler and QEMU. `run/setup.sh arm64` calls this with its list of packages.
-# Do nothing if the list is the same as last time.
+# Unpack Debian's arm64 libraries into build/arm64/root, for the cross compiler
+# and QEMU. `run/setup.sh arm64` calls this script with a list of packages. If the
+# list has not changed since the last call, the script does nothing.
 #
-# The libraries are not installed: apt would remove this machine's libczmq-dev
-# for them, and upgrade its C library. So apt only downloads, with a state of
-# its own, and needs no root.
+# The libraries are not installed on this machine, because apt would then remove
+# the native libczmq-dev and upgrade the C library. The script uses apt only to
+# download them, with a separate state directory, and does not need root.
 #
 # usage:
-#   run/sysroot.sh PACKAGE...   unpack each lib*-dev of them, with all it needs
+#   run/sysroot.sh PACKAGE...   unpack each PACKAGE whose name matches lib*-dev,
+#                               with its dependencies
 set -eu
 cd "$(dirname "$0")/.."
 
@@ -48,8 +49,8 @@ END
 apt() {
 	log=$(apt-get -qq -c "$state/apt.conf" "$@" 2>&1 </dev/null) || {
 		echo "$log" >&2
-		echo "run/sysroot.sh: apt-get cannot download for arm64; check" \
-			"that the sources in /etc/apt have this architecture" >&2
+		echo "run/sysroot.sh: apt-get cannot download the arm64 packages; check" \
+			"that the sources in /etc/apt provide this architecture" >&2
 		exit 1
 	}
 }

@@ -1,55 +1,65 @@
 #!/bin/sh
-# Build Perch and test it. Install missing packages.
+# Install missing packages, build Perch, and run its tests.
 #
-# No test gets a second try: one that fails now and then has a race, in the test
-# or in Perch. The last lines name the ten most costly tests, and each test that
-# lacks a tool: "skipped: NAME: REASON". They repeat the cause of each failure.
+# A failed test is never retried, because an intermittent failure indicates a race
+# condition in the test or in Perch. The summary at the end lists the ten most
+# expensive tests, the cause of each failure, and each test that was skipped
+# because a tool is missing ("skipped: NAME: REASON").
 #
 # usage:
-#   run/test.sh            the short run: does this build work?
-#   run/test.sh ci         for every change: also the checks of the source, each
-#                          engine, driver, client and page with real processes,
-#                          and hostile input under the sanitizers
-#   run/test.sh all        before a release: also exhaustive searches, further
-#                          combinations and packaging
+#   run/test.sh            the short run, which checks that this build works
+#   run/test.sh ci         run this for every change: the short run, the static
+#                          checks, tests of each engine, driver, client and web
+#                          page with real processes, and tests with hostile input
+#                          under the sanitizers
+#   run/test.sh all        run this before a release: `ci`, plus exhaustive
+#                          searches, further combinations and packaging tests
 #   run/test.sh due [COMMIT]
-#                          name the tests that only `all` runs in full, and whose
-#                          code differs from COMMIT (default: the upstream branch)
+#                          list the tests that only `all` runs in full, and that
+#                          cover code that has changed since COMMIT (default: the
+#                          upstream branch)
 #   run/test.sh only TEST...
-#                          these tests, like system_cut, without sanitizers
-#   run/test.sh asan       every test that runs Perch, with the address and
-#                          undefined behaviour sanitizers
-#   run/test.sh tsan       tests of multi-threaded code, with the thread sanitizer
-#   run/test.sh long       more than an hour: longer attacks, every
-#                          possible run of the largest clusters in
-#                          unit_*_exhaustive, 20 million random operations,
-#                          300,000 new flights of the real controller, and
-#                          2,000 new simulated clusters with a lying node for
-#                          each engine
-#   run/test.sh arm64      the unit tests of the controller and of libperch,
-#                          built for arm64 and run by QEMU
+#                          run the given tests, such as system_cut, without
+#                          sanitizers
+#   run/test.sh asan       run all tests except the static checks with the address
+#                          and undefined behaviour sanitizers
+#   run/test.sh tsan       run the tests of multi-threaded code with the thread
+#                          sanitizer
+#   run/test.sh long       run the long tests, which take more than an hour:
+#                          longer attacks, every possible run of the largest
+#                          clusters in unit_*_exhaustive, 20 million random
+#                          operations, 300,000 simulated flights with the real
+#                          controller, and for each engine 2,000 simulated
+#                          clusters with a Byzantine node, all with new seeds
+#   run/test.sh arm64      build the unit tests of the controller and of libperch
+#                          for arm64, and run them in QEMU
 #   run/test.sh coverage [OPTION...]
-#                          report the lines that no test executes, in
-#                          build/coverage/report. Options of ctest choose the
-#                          tests, like -R unit_block
-#   run/test.sh proof      prove the interlock with CBMC, and show that the proof
-#                          finds planted faults
+#                          write a report of the lines that no test executes to
+#                          build/coverage/report. To select tests, add options of
+#                          ctest, such as -R unit_block
+#   run/test.sh proof      verify the controller's interlock with the model
+#                          checker CBMC, and check that the proof detects
+#                          deliberate bugs
 #   run/test.sh mutants [lines | named | missions | random] [OPTION...]
-#                          plant faults in copies of the controller, and count
-#                          those that simulator and unit tests find: some minutes
+#                          mutation testing: insert bugs into copies of the
+#                          controller, and count how many the simulator and the
+#                          unit tests detect. This takes several minutes
 #   run/test.sh mutants units [PATH]
-#                          plant the listed one-line faults, or only those in the
-#                          files below PATH, and check that a unit test detects
-#                          each one. `mutants` without an argument includes this
+#                          insert each one-line bug of tests/mutants/unit_faults.py
+#                          (with PATH: only in the files below PATH), and check
+#                          that a unit test detects it. `mutants` without an
+#                          argument includes this check
 #   run/test.sh mutants contract [--seed N] [--count N]
-#                          plant random one-line faults in the contract, and
-#                          count those that its tests find
-#   run/test.sh browsers   the desk's main path in Firefox and WebKit
-#   run/test.sh container  build the image with Podman, and run the demo and the
-#                          Compose network in it: up to 12 minutes
+#                          insert random one-line bugs into the contract, and
+#                          count how many the contract's tests detect
+#   run/test.sh browsers   test the booking desk's main workflow in Firefox and
+#                          WebKit
+#   run/test.sh container  build the container image with Podman, and run the demo
+#                          and the Compose network in it (up to 12 minutes)
 #   run/test.sh systemd [DEB]
-#                          as root: install the Debian package in containers, and
-#                          follow the operating guides while aircraft fly
+#                          install the Debian package in containers, and run the
+#                          procedures of the operating guides while simulated
+#                          aircraft fly. This needs root
 set -u
 [ "$#:${1:-}" != 2:systemd ] || deb=$(realpath -e "$2") || exit 2
 cd "$(dirname "$0")/.." || exit 1
@@ -63,7 +73,7 @@ usage() {
 due() {
 	upstream='@{upstream}'
 	base=$(git merge-base HEAD "${1:-$upstream}") || {
-		echo "run/test.sh: name the commit before your change: run/test.sh due COMMIT" >&2
+		echo "run/test.sh: give the commit to compare with: run/test.sh due COMMIT" >&2
 		return 2
 	}
 	run/setup.sh >&2 && run/build.sh short build.ninja || return
@@ -74,7 +84,7 @@ due() {
 			[ -z "$(git status --porcelain -- $paths)" ] || echo "$test"
 	done <build/release/guards.txt | xargs)
 	[ -z "$names" ] || echo "run/test.sh only $names"
-	[ -n "$names" ] || echo "No test beyond run/test.sh ci is due." >&2
+	[ -n "$names" ] || echo "This change needs no tests other than run/test.sh ci." >&2
 }
 
 case $#:${1:-} in
@@ -263,7 +273,7 @@ only)
 		for test; do
 			echo "$known" | grep -qxFe "$test" && continue
 			echo "run/test.sh: there is no test $test;" \
-				"ctest --test-dir build/release -N lists them" >&2
+				"ctest --test-dir build/release -N lists all tests" >&2
 			exit 2
 		done
 		tests release -j8 -R "^($(echo "$*" | tr ' ' '|'))\$"
@@ -294,6 +304,6 @@ long)
 esac
 "$(run/python.sh)" tests/support/meter/summary.py "$logs" $(($(date +%s) - begun))
 [ -z "$bad" ] || {
-	echo "run/test.sh: not good:$bad" >&2
+	echo "run/test.sh: these builds or test runs failed:$bad" >&2
 	exit 1
 }

@@ -1,10 +1,11 @@
 #!/bin/sh
-# Build the verifier, which the booking desk needs, and the offline checker: one
-# HTML file that checks a clearance on any phone. Install missing packages.
+# Build the verifier, a WebAssembly module that the booking desk needs, and the
+# offline checker, a single HTML file that verifies a clearance on any phone. The
+# script installs missing packages.
 #
 # usage:
-#   run/verifier.sh        build both, and print where the checker is; perch-web
-#                          of the same build then serves it at /check
+#   run/verifier.sh        build both, and print the checker's address; perch-web
+#                          from the same build then also serves it at /check
 #   run/verifier.sh FILE   also copy the checker to FILE
 set -eu
 
@@ -18,7 +19,7 @@ case ${1:-} in
 -*) usage 2 >&2 ;;
 esac
 [ $# = 0 ] || [ -d "$(dirname "$1.")" ] || {
-	echo "run/verifier.sh: $(dirname "$1.") is no folder; make it first" >&2
+	echo "run/verifier.sh: $(dirname "$1.") is not a directory; create it first" >&2
 	exit 2
 }
 copy=${1:+$(realpath "$1")}

@@ -89,8 +89,8 @@ def main() -> int:
         return failure.code
     except OSError as error:
         complain(
-            f"{error.filename or 'the system'}: {error.strerror}; fix "
-            "that, and run the command again"
+            f"{error.filename or 'system error'}: {error.strerror}; fix the cause, and run the "
+            "command again"
         )
         return 1
     except signals.Interrupted as interrupted:

@@ -51,7 +51,8 @@ def first_call(cluster: Cluster) -> str:
         secret = base64.urlsafe_b64decode(json.loads(read(path))["k"] + "==")
     except (ValueError, LookupError, TypeError):
         raise Failure(
-            f"{path} holds no secret for a token; run down, remove it, and run up again"
+            f"{path} contains no valid key for signing tokens; stop the cluster with down, remove "
+            "this file, and run up again"
         ) from None
 
     claims = {

@@ -29,7 +29,7 @@ def check_names(names: list[str], known: list[str]) -> None:
 def check_nodes(cluster: Cluster, names: list[str]) -> None:
     check_names(names, cluster.nodes)
     if len(names) == 2 and names[0] == names[1]:
-        raise UsageError("a node has no link to itself")
+        raise UsageError("a node has no link to itself; give two different nodes")
 
 
 def new_rules(cluster: Cluster, options: Options, words: list[str]) -> list[links.Rule]:

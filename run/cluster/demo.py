@@ -67,7 +67,10 @@ def set_up(cluster: Cluster) -> None:
         command = [BIN / "perch-wallet", *words, *wait, "--config", cluster.wallet(signer)]
         code, output = capture(command, STDERR_TO_STDOUT)
         if code != 0:
-            complain(f"the demo goes on without {words[0]} for {signer}: {output.strip()}")
+            complain(
+                f"perch-wallet {words[0]} failed for {signer}, and the demo continues without it: "
+                f"{output.strip()}"
+            )
 
 
 def start_fleets(cluster: Cluster) -> None:
@@ -84,7 +87,7 @@ def start_fleets(cluster: Cluster) -> None:
             if is_booked or not processes.find(cluster, name):
                 break
         if not is_booked:
-            complain(f"{name} has booked no schedule; see {cluster.log(name)}")
+            complain(f"{name} did not book its flights; see {cluster.log(name)}")
 
 
 def temporary_directory() -> str:
@@ -93,7 +96,8 @@ def temporary_directory() -> str:
         return tempfile.mkdtemp(prefix="perch-demo-", dir=parent)
     except OSError as error:
         raise Failure(
-            f"no temporary directory in {parent}: {error.strerror}; set TMPDIR, or use --dir"
+            f"cannot create a temporary directory in {parent}: {error.strerror}; set TMPDIR, or "
+            "use --dir"
         ) from None
 
 
@@ -107,7 +111,7 @@ def add_defaults(options: Options) -> None:
         has_miners = options.nodes != 1 and options.mine != "never" and options.miners > 0
         options.engine = options.engine or ("compare" if has_miners else "raft")
     if no_page := lack("perch-web", "PERCH_WEB"):
-        say(f"no page: {no_page}")
+        say(f"the demo runs without its web pages: {no_page}")
     else:
         options.web = True
     if (existing or options).engine != "pow":
@@ -145,7 +149,10 @@ def linked(cluster: Cluster) -> Iterator[None]:
                 LINK.unlink()
             LINK.symlink_to(cluster.dir)
         except OSError as error:
-            complain(f"no link {LINK}: {error.strerror}; in its place, type {cluster.dir}")
+            complain(
+                f"cannot create the symbolic link {LINK}: {error.strerror}; use the path "
+                f"{cluster.dir} instead"
+            )
     try:
         yield
     finally:
@@ -234,7 +241,7 @@ def demo(options: Options) -> int:
             cleanup.callback(shutil.rmtree, options.dir, ignore_errors=True)
         build("programs" if needs_all_programs(options) else "demo", "desk")
         if why := lack("perch-fleet", "PERCH_EXTRAS"):
-            raise Failure(f"{why}, or start a cluster without the demo: {LAUNCHER} up")
+            raise Failure(f"{why}. Alternatively, start a cluster without the demo: {LAUNCHER} up")
         add_defaults(options)
         is_new = load(Path(options.dir), options) is None
 

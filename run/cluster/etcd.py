@@ -18,8 +18,8 @@ REQUEST_S = 3  # the timeout of a node
 START_S = 5  # time for an etcd that is starting
 READ_KEY = '{"key": "cGVyY2gv"}'  # perch/ in base64
 NO_ACCESS = (
-    "The nodes of this script have no user and no certificates; use "
-    f"--etcd new, or see {shown(ROOT / 'run/docs/operating/consensus.md')}"
+    "This script cannot give its nodes an etcd user or TLS certificates; use --etcd new, or see "
+    f"{shown(ROOT / 'run/docs/operating/consensus.md')}"
 )
 
 
@@ -45,32 +45,32 @@ def too_old(version: str) -> str | None:
     """Return the fault of an etcd whose gateway has no /v3/."""
     found = re.search(r"(\d+)\.(\d+)", version)
     if found and (int(found[1]), int(found[2])) < (3, 4):
-        return f"this is etcd {found[0]}; install 3.4 or newer"
+        return f"etcd {found[0]} is too old; install 3.4 or newer"
     return None
 
 
 def explain(url: str, status: int, text: str) -> Fault:
     """Find the cause of an answer that is not the key."""
     if re.search("user name is empty|permission denied|auth", text):
-        return Fault(f"it wants a user and a password. {NO_ACCESS}")
+        return Fault(f"etcd wants a user name and a password. {NO_ACCESS}")
     if "HTTPS" in text:
-        return Fault("it wants TLS; begin the address with https://")
+        return Fault("etcd requires TLS; begin the address with https://")
 
     version = json_object(request(url, "/version")[1]).get("etcdserver")
     if not version:
         return Fault(
-            f"another program answers (HTTP status {status}); give an "
+            f"this address belongs to another program, not to etcd (HTTP status {status}); use an "
             "address from etcd's --advertise-client-urls"
         )
     if status == 404:
         return Fault(
             too_old(str(version))
-            or "etcd has no JSON gateway here; "
-            "give its port for clients, and set enable-grpc-gateway "
-            "to true"
+            or "etcd has no JSON gateway at this address; use etcd's client port, and set "
+            "enable-grpc-gateway to true"
         )
     return Fault(
-        f"etcd answers {status} {text[:200]!r}; start a majority of its members",
+        f"etcd returned HTTP status {status} {text[:200]!r}; check that a majority of its members "
+        "is running",
         may_pass=status >= 500,
     )
 
@@ -85,22 +85,22 @@ def ask_member(url: str) -> Fault | None:
         return explain(url, status, text)
     except ssl.SSLError as error:
         return Fault(
-            f"TLS fails ({error.reason}); if etcd has no TLS, begin "
-            f"the address with http://. {NO_ACCESS}"
+            f"the TLS connection failed ({error.reason}); if etcd does not use TLS, begin the "
+            f"address with http://. {NO_ACCESS}"
         )
     except (ValueError, http.client.InvalidURL):
-        return Fault("this is no URL; write it like http://127.0.0.1:2379")
+        return Fault("no URL recognised; expected an address like http://127.0.0.1:2379")
     except TimeoutError:
         return Fault(
-            f"no answer in {REQUEST_S} s; check the firewall, and "
-            "start a majority of etcd's members",
+            f"no answer within {REQUEST_S} s; check the firewall, and that a majority of etcd's "
+            "members is running",
             may_pass=True,
         )
     except (ConnectionResetError, BrokenPipeError, http.client.HTTPException):
         return Fault(
-            "it ends the connection without an answer; if etcd has "
-            "TLS, use https://, and if it has "
-            "--listen-client-http-urls, give that address"
+            "the server closed the connection without a response; if etcd uses TLS, begin the "
+            "address with https://, and if etcd runs with --listen-client-http-urls, use that "
+            "address"
         )
     except OSError as error:
         return Fault(
@@ -120,6 +120,6 @@ def why_unusable(urls: str) -> str | None:
             signals.check()
         if not any(fault.may_pass for fault in faults.values()):
             break
-    return "no node can use this etcd:" + "".join(
+    return "the nodes cannot use this etcd cluster:" + "".join(
         f"\n  {url}: {fault.text}" for url, fault in faults.items()
     )

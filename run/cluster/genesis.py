@@ -23,7 +23,7 @@ def make_key(cluster: Cluster, name: str) -> None:
     if not path.is_file():
         code, _ = capture([BIN / "perch-wallet", "key", "new", "--out", path])
         if code != 0:
-            raise Failure(f"no key for {name}")
+            raise Failure(f"cannot create the key of {name}; see the error above")
 
 
 def swap_lowest_key(cluster: Cluster) -> None:
@@ -41,7 +41,9 @@ def public_key(cluster: Cluster, name: str) -> str:
     for line in read(cluster.key(name)).splitlines():
         if line.startswith("public "):
             return line.removeprefix("public ").strip()
-    raise Failure(f"{cluster.key(name)} holds no key; restore it, or use another --dir")
+    raise Failure(
+        f"{cluster.key(name)} is missing or contains no key; restore the file, or use another --dir"
+    )
 
 
 def curve_key(cluster: Cluster, name: str) -> str:
@@ -49,7 +51,7 @@ def curve_key(cluster: Cluster, name: str) -> str:
     _, output = capture([BIN / "perch-wallet", "key", "show", "--key", cluster.key(name), "--json"])
     if curve := json_object(output).get("curve"):
         return curve
-    raise Failure(f"no key for {name}")
+    raise Failure(f"cannot read the key of {name}; see the error above")
 
 
 def newest_protocol() -> int:
@@ -186,8 +188,8 @@ def make_room(cluster: Cluster) -> None:
         found.append(cluster.genesis)
     if found:
         raise Failure(
-            f"a new cluster would overwrite {found[0]}, and no "
-            f"{MARK} is beside it; use another --dir"
+            f"a new cluster would overwrite {found[0]}, and the directory has no file {MARK} that "
+            "marks it as a cluster; use another --dir"
         )
 
     if is_begun:
@@ -224,7 +226,7 @@ def make_cluster(cluster: Cluster, options: Options) -> None:
                 cluster.data(name),
             ]
         ):
-            raise Failure(f"no directory for {name}")
+            raise Failure(f"perch-node init failed for {name}; see the error above")
 
     # A description of an earlier cluster in this directory must not stay.
     (cluster.dir / "cluster.json").unlink(missing_ok=True)

@@ -104,7 +104,9 @@ class Cluster(Files):
         try:
             return int(path.read_text())
         except ValueError:
-            raise Failure(f"{path} holds no TCP port; remove it, and run up again") from None
+            raise Failure(
+                f"{path} contains no TCP port number; remove the file, and run up again"
+            ) from None
 
     def everyone(self) -> list[str]:
         """Return the names of all processes, in the order in which they are
@@ -141,18 +143,16 @@ def load(directory: Path, options: Options) -> Cluster | None:
     )
     if not facts:
         raise Failure(
-            f"{path} is damaged, or from another release, whose "
-            "ledger this one cannot read; nothing was changed. Stop "
-            f"its programs with {LAUNCHER} down"
-            f"{dir_option(directory)}, and use another --dir"
+            f"{path} is damaged, or was written by another release whose ledger this release "
+            f"cannot read; nothing was changed. Stop that cluster with {LAUNCHER} "
+            f"down{dir_option(directory)}, and use another --dir"
         )
 
     size, base, engine, islands = facts.groups()
     if options.nodes not in (None, int(size)) or options.port_base not in (None, int(base)):
         raise Failure(
-            f"{directory} holds a cluster of {size} nodes on ports "
-            f"from {base}, which are part of its network; use "
-            "another --dir, or leave --nodes and --port-base out"
+            f"{directory} holds a cluster of {size} nodes with --port-base {base}, and these "
+            "values cannot be changed; use another --dir, or omit --nodes and --port-base"
         )
     return Cluster(directory, int(size), int(base), engine, bool(islands))
 
@@ -221,9 +221,12 @@ def locked(directory: Path, seconds: float = 60) -> Iterator[None]:
         file = open(directory / "lock", "wb")
     except OSError:
         raise Failure(
-            f"cannot write {directory}/lock; check its owner, or use another --dir"
+            f"cannot write {directory}/lock; check the owner and permissions of the directory, or "
+            "use another --dir"
         ) from None
     with file:
         if not try_lock(file.fileno(), seconds):
-            raise Failure(f"another {LAUNCHER} works in {directory}; wait for it")
+            raise Failure(
+                f"another {LAUNCHER} command is using {directory}; try again when it has finished"
+            )
         yield

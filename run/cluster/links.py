@@ -90,13 +90,14 @@ def apply(cluster: Cluster, wanted: list[Rule]) -> None:
     cut and the last delay of each link count."""
     if not cluster.has_folder("relay"):
         raise Failure(
-            "the links of this cluster cannot be cut; run down, and "
-            f"then up --chaos{dir_option(cluster.dir)}"
+            "the links of this cluster cannot be cut or delayed, because it was started without "
+            f"--chaos; run down, and then up --chaos{dir_option(cluster.dir)}"
         )
     relay = processes.find(cluster, "relay")
     if not relay:
         raise Failure(
-            f"the relay, which cuts the links, does not run; start it with {LAUNCHER} restart relay"
+            "the relay process, which cuts and delays the links, is not running; start it with "
+            f"{LAUNCHER} restart relay"
         )
 
     path = cluster.dir / "relay/rules"
@@ -111,4 +112,6 @@ def apply(cluster: Cluster, wanted: list[Rule]) -> None:
     for _ in attempts(processes.STOP_S, pause=0.005):
         if read(cluster.dir / "relay/applied").strip() == serial:
             return
-    raise Failure(f"the relay does not answer; see {cluster.log('relay')}")
+    raise Failure(
+        f"the relay process did not apply the change to the links; see {cluster.log('relay')}"
+    )

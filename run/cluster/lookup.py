@@ -35,12 +35,12 @@ def only_running_cluster() -> str:
     found = running_clusters()
     if not found:
         raise Failure(
-            f"no cluster runs; start or continue one with {LAUNCHER} up, "
-            "or name a stopped one with --dir DIR"
+            f"no cluster runs at the moment; start one with {LAUNCHER} up, or select a stopped "
+            "cluster with --dir DIR"
         )
     if len(found) > 1:
         choices = " or".join(map(dir_option, found))
-        raise UsageError(f"{len(found)} clusters run; add{choices}")
+        raise UsageError(f"{len(found)} clusters are running; to select one, add{choices}")
     return found[0]
 
 
@@ -70,7 +70,7 @@ def print_key(options: Options) -> int:
     cluster = open_cluster(find_directory(options), options)
     parties = (*OPERATORS, *cluster.ports)
     if options.words[0] not in parties:
-        raise UsageError(f"key needs one of {', '.join(parties)}")
+        raise UsageError(f"the command key needs one of these names: {', '.join(parties)}")
     show(cluster.key(options.words[0]).read_text().rstrip())
     return 0
 
@@ -79,10 +79,12 @@ def publisher(cluster: Cluster, name: str = "") -> dict:
     """Return a node's entry in cluster.json. Without a name, take the last node
     that runs: the first one usually leads, and people kill the leader."""
     if name and name not in cluster.nodes:
-        raise UsageError(f"publisher needs one of {', '.join(cluster.nodes)}")
+        raise UsageError(
+            f"the command publisher needs one of these nodes: {', '.join(cluster.nodes)}"
+        )
     name = name or next((each for each in reversed(cluster.nodes) if find(cluster, each)), "")
     if not name:
-        raise Failure(f"no node runs; start them with {LAUNCHER} restart all")
+        raise Failure(f"no node is running; start the nodes with {LAUNCHER} restart all")
     nodes = json.loads((cluster.dir / "cluster.json").read_bytes())["nodes"]
     return nodes[cluster.nodes.index(name)]
 
@@ -111,9 +113,10 @@ def find_leader(cluster: Cluster) -> str:
         nodes = answering_nodes(cluster)
         if any(node["role"] in LEADERLESS_ROLES for node in nodes):
             raise UsageError(
-                "with this engine, no node leads; name one: " + " ".join(cluster.nodes)
+                "this engine has no permanent leader; give the name of a node: "
+                + " ".join(cluster.nodes)
             )
         leaders = [node["name"] for node in nodes if node["role"] == "leader"]
         if len(leaders) == 1:
             return leaders[0]
-    raise Failure(f"no node leads; {LAUNCHER} status has the reason")
+    raise Failure(f"the cluster has no leader; run {LAUNCHER} status to see why")

@@ -56,7 +56,7 @@ Reader = Callable[[str, str], int | str]
 def number(least: int, most: int) -> Callable[[str, str], int]:
     def read(name: str, text: str) -> int:
         if not (re.fullmatch("[0-9]{1,5}", text) and least <= int(text) <= most):
-            raise UsageError(f"{name} {text}: a number from {least} to {most} is needed")
+            raise UsageError(f"{name} {text}: expected a number from {least} to {most}")
         return int(text)
 
     return read
@@ -105,12 +105,12 @@ READERS: dict[str, Reader] = {
     "--mine": matching("always|demand|never", "expected always, demand or never"),
     "--miners": number(0, 16),
     "--interval": matching("[1-9][0-9]{0,5}(ms|s|m)", "expected a time like 500ms"),
-    "--bits": matching("[0-9a-f]{8}", "eight hexadecimal digits are needed"),
+    "--bits": matching("[0-9a-f]{8}", "expected eight hexadecimal digits, like 1e010000"),
     "--controllers": matching(
         "sim|dji|iso5491|dji,iso5491", "expected sim, dji, iso5491 or dji,iso5491"
     ),
     "--speed": number(1, 1000),
-    "--faults": matching("[a-z0-9=,]*", "expected goaround=100,lost=5"),
+    "--faults": matching("[a-z0-9=,]*", "expected a list like goaround=100,lost=5"),
     "--neighbours": number(2, 15),
     "--seed": number(0, 99999),
 }
@@ -133,30 +133,32 @@ def check_words(options: Options) -> None:
     command, words = options.command, options.words
     if command in ("up", "status", "down", "version"):
         if words:
-            raise UsageError(f"{command} takes no name")
+            raise UsageError(f"the command {command} takes no arguments")
     elif command in ("kill", "stop", "restart"):
         if not words:
-            raise UsageError(f"{command} needs a name")
+            raise UsageError(f"{command} needs a name, such as that of a node, or the word all")
     elif command == "cut":
         if not words and not options.neighbours:
-            raise UsageError("cut needs two names")
+            raise UsageError("cut needs two names of nodes, or the option --neighbours")
         if len(words) == 1 or (len(words) > 2 and words[-1] != "all"):
-            raise UsageError("cut needs two names, or names and all")
+            raise UsageError(
+                "cut needs two names of nodes, or a list of nodes followed by the word all"
+            )
     elif command == "delay":
         if len(words) != 3:
-            raise UsageError("delay needs two names and milliseconds")
+            raise UsageError("delay needs the names of two nodes and a delay in milliseconds")
     elif command == "key":
         if len(words) != 1:
-            raise UsageError("key needs the name of one operator or port")
+            raise UsageError("the command key needs the name of one operator or port")
     elif command == "publisher":
         if len(words) > 1:
-            raise UsageError("publisher takes the name of one node at most")
+            raise UsageError("the command publisher takes the name of at most one node")
     elif command == "heal":
         if words:
-            raise UsageError("heal takes no name: it heals everything")
+            raise UsageError("heal takes no arguments, because it always heals everything")
     elif command == "help":
         if len(words) > 1:
-            raise UsageError("help takes one command at most")
+            raise UsageError("help takes the name of at most one command")
         if words and words[0] not in COMMANDS:
             raise UsageError(f"no such command: {words[0]}")
     else:

@@ -36,7 +36,9 @@ def check(options: Options) -> None:
     """Choose the address, and fail if the page cannot be served there."""
     fix = "give this machine's address in the phone's network with --phone-address"
     if not shutil.which("openssl"):
-        raise Failure("--phone: there is no openssl for the certificate; install that package")
+        raise Failure(
+            "--phone: openssl is needed to create a certificate; install the package openssl"
+        )
     try:
         options.phone_address = options.phone_address or own_address()
         address = ipaddress.IPv4Address(options.phone_address)
@@ -47,7 +49,8 @@ def check(options: Options) -> None:
         ) from None
     if address.is_global or address.is_unspecified:
         raise Failure(
-            f"--phone: the Internet may reach {address}, and a demo hands out keys; {fix}"
+            f"--phone: {address} may be reachable from the Internet, and the demo gives its "
+            f"private keys to visitors; {fix}"
         )
 
 
@@ -66,7 +69,7 @@ def write_tls(cluster: Cluster, address: str) -> None:
         *("-keyout", str(key), "-out", str(certificate)),
     ]
     if capture(command, NO_STDERR)[0] != 0:
-        raise Failure("--phone: openssl has made no certificate; install its version 3 or newer")
+        raise Failure("--phone: openssl failed to create a certificate; install OpenSSL 3 or newer")
 
     host, page_port = page_address(cluster)
     write(

@@ -37,7 +37,7 @@ def spawn(command: Command, *redirections: tuple) -> int:
         )
     except OSError as error:
         package = "iproute2" if command[0] == "ss" else "perch"
-        fix = "get it with run/setup.sh and run/build.sh"
+        fix = "install or build it with run/setup.sh and run/build.sh"
         fix = f"install the package {package}" if IS_INSTALLED else fix
         raise Failure(f"cannot run {command[0]}: {error.strerror}; {fix}") from None
 

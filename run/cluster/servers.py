@@ -34,8 +34,8 @@ def prepare_etcd(cluster: Cluster) -> str:
     program = shutil.which("etcd")
     if not program:
         raise Failure(
-            f"there is no etcd; {how_to_install('etcd-server', 'etcd')}. Or "
-            "give the address of one with --etcd"
+            f"etcd is not installed; {how_to_install('etcd-server', 'etcd')}. Alternatively, give "
+            "the address of a running etcd with --etcd"
         )
 
     from etcd import too_old  # HTTP and TLS are slow to load
@@ -48,7 +48,9 @@ def prepare_etcd(cluster: Cluster) -> str:
 def prepare_broker(cluster: Cluster) -> None:
     program = shutil.which("mosquitto") or shutil.which("mosquitto", path="/usr/sbin")
     if not program:
-        raise Failure(f"there is no mosquitto; {how_to_install('mosquitto', 'docks')}")
+        raise Failure(
+            f"the MQTT broker mosquitto is not installed; {how_to_install('mosquitto', 'docks')}"
+        )
     port = prepare(cluster, "mqtt", "perch-broker", program)
     write(
         cluster.conf("broker"),

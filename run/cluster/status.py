@@ -43,9 +43,11 @@ def problems(cluster: Cluster, roles: dict[str, str], where: str) -> list[str]:
         found.append(f"not running: {names}; start with: {LAUNCHER} restart {names}{where}")
     if silent:
         names = " ".join(silent)
-        found.append(f"no answer: {names}; if it stays so: {LAUNCHER} restart {names}{where}")
+        found.append(
+            f"no answer: {names}; if this persists, run: {LAUNCHER} restart {names}{where}"
+        )
     if links.rules(cluster):
-        found.append(f"links are cut or slow; repair them with: {LAUNCHER} heal{where}")
+        found.append(f"links are cut or delayed; restore them with: {LAUNCHER} heal{where}")
     return found
 
 
@@ -69,9 +71,9 @@ def status(options: Options) -> int:
 
     found = problems(cluster, roles, dir_option(options.dir) if options.dir else "")
     if not found and code != 0:
-        found = [f"{shown(ROOT / 'run/docs/operating/troubleshooting.md')} has the fix"]
+        found = [f"to fix the problem, see {shown(ROOT / 'run/docs/operating/troubleshooting.md')}"]
     if not found and not {"leader", *LEADERLESS_ROLES} & {*roles.values()}:
-        found = ["no node leads yet; the nodes elect one within seconds"]
+        found = ["no node leads yet; a leader is normally elected within seconds"]
 
     show(with_links(cluster, report.rstrip("\n"), options.json))
     for problem in found:

@@ -38,7 +38,10 @@ def free_ports(count: int, reserved: Container[int] = ()) -> int:
     for base in random.sample(BASES, len(BASES)):
         if not any(port in used or port in reserved for port in range(base, base + count)):
             return base
-    raise Failure(f"no {count} free ports between {BASES.start} and {BASES.stop}; give --port-base")
+    raise Failure(
+        f"cannot find {count} consecutive free TCP ports between {BASES.start} and {BASES.stop}; "
+        "choose another range with --port-base"
+    )
 
 
 def check_free(ports: range, options: str = "--dir and --port-base") -> None:
@@ -46,7 +49,10 @@ def check_free(ports: range, options: str = "--dir and --port-base") -> None:
     ones."""
     first, last = ports[0], ports[-1]
     if last > 65535:
-        raise UsageError(f"--port-base: {first} to {last} are not all TCP ports")
+        raise UsageError(
+            f"--port-base: the numbers {first} to {last} are not all TCP ports, because the "
+            "highest port is 65535; choose a lower number"
+        )
 
     # Finding the programs takes time, so ask for them only after a conflict.
     within = f"sport >= :{first} and sport <= :{last}"

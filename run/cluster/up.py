@@ -62,7 +62,7 @@ def build(programs: str | None, verifier: str | None) -> None:
     if not step("setup: the libraries and tools that Perch needs", setup, packages) and programs:
         raise SystemExit(1)
     if verifier and not run((setup, "--check", "wasm"), STDOUT_TO_STDERR):
-        say("setup: going on without the booking desk, whose tools are missing")
+        say("setup: continuing without the booking desk, because the tools to build it are missing")
         verifier = None
 
     # With one build for both, the programs compile during the verifier's downloads.
@@ -85,8 +85,8 @@ def lack(program: str, option: str) -> str | None:
     if not (BIN / "perch-fly").exists():
         return f"{program} was not built into {BIN}; build with -DPERCH_EXTRAS=ON"
     return (
-        f"{program} was not built into {BIN}; build with -D{option}=ON, "
-        "which names the libraries that are missing"
+        f"{program} was not built into {BIN}; build with -D{option}=ON, and CMake will report "
+        "which libraries are missing"
     )
 
 
@@ -116,11 +116,12 @@ def plan(directory: Path, options: Options, locks: contextlib.ExitStack) -> Clus
     tcp.check_free(cluster.tcp_ports)
     if options.max_faulty and size <= 3 * options.max_faulty:
         raise UsageError(
-            f"--max-faulty {options.max_faulty} needs --nodes {3 * options.max_faulty + 1}"
+            f"--max-faulty {options.max_faulty} needs --nodes {3 * options.max_faulty + 1} or more"
         )
     if options.protocol and options.protocol > (newest := newest_protocol()):
         raise UsageError(
-            f"--protocol {options.protocol}: these programs support the versions up to {newest}"
+            f"--protocol {options.protocol}: this release supports only the protocol versions up "
+            f"to {newest}"
         )
     return cluster
 
@@ -128,27 +129,25 @@ def plan(directory: Path, options: Options, locks: contextlib.ExitStack) -> Clus
 def check_can_continue(cluster: Cluster, options: Options) -> None:
     if options.engine not in (None, cluster.engine):
         raise Failure(
-            f"{cluster.dir} holds a cluster that was made with "
-            f"--engine {cluster.engine}; use another --dir, or leave "
-            "--engine out"
+            f"{cluster.dir} holds a cluster that was made with --engine {cluster.engine}; use "
+            "another --dir, or omit --engine"
         )
     if options.max_faulty is not None and f"max-faulty = {options.max_faulty}\n" not in read(
         cluster.genesis
     ):
         raise Failure(
-            f"{cluster.dir} holds a cluster that was made with "
-            "another --max-faulty; use another --dir, or leave "
-            "--max-faulty out"
+            f"{cluster.dir} holds a cluster that was made with another --max-faulty; use another "
+            "--dir, or omit --max-faulty"
         )
     if options.protocol not in (None, first_protocol(cluster)):
         raise Failure(
-            f"{cluster.dir} holds a cluster that was made with "
-            f"--protocol {first_protocol(cluster)}; use another "
-            "--dir, or leave --protocol out"
+            f"{cluster.dir} holds a cluster that was made with --protocol "
+            f"{first_protocol(cluster)}; use another --dir, or omit --protocol"
         )
     if any(processes.find(cluster, name) for name in cluster.everyone()):
         raise Failure(
-            f"{cluster.dir} is up already; first: {LAUNCHER} down{dir_option(cluster.dir)}"
+            f"the cluster in {cluster.dir} is up already; stop it first with: {LAUNCHER} "
+            f"down{dir_option(cluster.dir)}"
         )
     tcp.check_free(cluster.tcp_ports)
 
@@ -176,8 +175,8 @@ def prepare(options: Options, locks: contextlib.ExitStack) -> Cluster:
     directory = Path(os.path.realpath(options.dir or state_folder() / "cluster"))
     if {'"', "\n"} & set(str(directory)):
         raise UsageError(
-            f"{directory}: a path in a file of settings cannot "
-            "have a double quote or a newline; use another --dir"
+            f"{directory}: the path must not contain a double quote or a newline, because it is "
+            "written to settings files; use another --dir"
         )
 
     # Check the options first, so that a wrong one leaves no directory behind.
@@ -187,7 +186,7 @@ def prepare(options: Options, locks: contextlib.ExitStack) -> Cluster:
     try:
         directory.mkdir(parents=True, exist_ok=True)
     except OSError as error:
-        raise Failure(f"cannot make {directory}: {error.strerror}; use another --dir") from None
+        raise Failure(f"cannot create {directory}: {error.strerror}; use another --dir") from None
     locks.enter_context(locked(directory))
 
     with writing(directory):
@@ -227,18 +226,18 @@ def why_unready(cluster: Cluster) -> str | None:
     wallet = BIN / "perch-wallet"
     alice = ("--timeout", "2s", "--config", cluster.wallet("alice"))
     if ask([wallet, "status", "0" * 32, *alice]).get("code") != "not_found":
-        return "no majority answers"
+        return "no majority of the nodes responds"
 
     nodes = answering_nodes(cluster)
     if len(nodes) != len(cluster.nodes):
-        return "not every node answers"
+        return "some nodes do not respond"
     # On a machine without a time service, this takes half a minute after a long
     # rest.
     if any(chain["numbers"].get("clock_unconfirmed") for node in nodes for chain in node["chains"]):
-        return "a clock is not confirmed yet"
+        return "the clock of a node is not confirmed yet"
 
     code, _ = capture([wallet, "inquire", "--port", min(cluster.ports), *alice], NO_STDERR)
-    return "the evaluator does not answer" if code != 0 else None
+    return "the evaluator does not respond" if code != 0 else None
 
 
 def await_ready(cluster: Cluster) -> None:
@@ -260,7 +259,8 @@ def await_ready(cluster: Cluster) -> None:
             )
         )
     raise Failure(
-        f"the cluster is not ready: {why}; the cause is in the lines above; fix it and run up again"
+        f"the cluster is not ready: {why}; find the cause in the log lines above, fix it, and run "
+        "up again"
     )
 
 
@@ -282,7 +282,7 @@ def start_clients(cluster: Cluster) -> None:
     sites = [name for name in ("web", "tls", "airway") if name in everyone]
     if ended := first_ended(cluster, sites):
         warn(processes.last_lines(cluster.log(ended), 2))
-        raise Failure(f"perch-{ended} has ended; the cause is in the lines above")
+        raise Failure(f"perch-{ended} exited unexpectedly; see the log lines above for the cause")
 
 
 def export_line(directory: Path) -> str:
@@ -306,7 +306,7 @@ def print_next_steps(cluster: Cluster, options: Options) -> None:
             say(f"  {page.partition('#')[0]}check   check its clearance, also offline")
         else:
             again = " in Perch's source tree; then install again" if IS_INSTALLED else ""
-            say(f"  no booking desk yet: run/verifier.sh builds what it lacks{again}")
+            say(f"  the booking desk is not built yet; run run/verifier.sh{again}")
     if options.airway:
         say(f"  {airway.first_call(cluster)}")
     say(f"  {export_line(cluster.dir)}")

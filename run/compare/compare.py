@@ -54,63 +54,80 @@ SIGNALS = signal.SIGINT, signal.SIGTERM, signal.SIGHUP
 def parse():
     parser = argparse.ArgumentParser(
         prog="run/compare.sh",
-        description="Run the same recorded workload on"
-        " all engines and in both topologies. Write a report and its events.",
+        description="Compare the consensus engines by running the same recorded workload on each "
+        "engine and in each topology. Write an HTML report, and a CSV file with the events from "
+        "which the report is derived.",
         epilog="Example: run/compare.sh --quick --out report",
     )
     parser.add_argument(
         "--quick",
         action="store_true",
-        help="take a minute in all: short phases, one topology, and pow with a block every 500 ms",
+        help="finish in about a minute: use short phases, one topology, and a block interval of "
+        "500 ms for pow",
     )
     parser.add_argument(
         "--seconds",
         type=int,
         default=20,
         metavar="N",
-        help="seconds of normal operation before the leader is killed (20)",
+        help="seconds of normal operation before the leader is killed (default: 20)",
     )
     parser.add_argument(
         "--out",
         default="build/compare",
         metavar="DIR",
-        help="directory for report.html, events.csv and workload.txt (build/compare)",
+        help="directory for report.html, events.csv and workload.txt (default: build/compare)",
     )
     parser.add_argument(
-        "--rate", type=float, default=20, metavar="TX/S", help="transactions per second (20)"
+        "--rate",
+        type=float,
+        default=20,
+        metavar="TX/S",
+        help="transactions per second (default: 20)",
     )
-    parser.add_argument("--nodes", type=int, default=5, metavar="N", help="number of nodes (5)")
+    parser.add_argument(
+        "--nodes", type=int, default=5, metavar="N", help="number of nodes (default: 5)"
+    )
     parser.add_argument(
         "--engines",
         default=",".join(ENGINES),
         metavar="LIST",
-        help=f"engines to compare ({','.join(ENGINES)})",
+        help=f"engines to compare (default: {','.join(ENGINES)})",
     )
     parser.add_argument(
         "--topologies",
         default=",".join(TOPOLOGIES),
         metavar="LIST",
-        help="send transactions to the leader only (star) or to every node (mesh) "
-        f"({','.join(TOPOLOGIES)})",
+        help="topologies to compare: star sends transactions only to the leader, and mesh sends "
+        f"them to every node (default: {','.join(TOPOLOGIES)})",
     )
     parser.add_argument(
-        "--interval", default="2s", metavar="TIME", help="time between two blocks of pow (2s)"
+        "--interval",
+        default="2s",
+        metavar="TIME",
+        help="block interval of the engine pow (default: 2s)",
     )
     parser.add_argument(
         "--bits",
         default="1e010000",
         metavar="HEX",
-        help="target of the first block of pow (1e010000)",
+        help="target of the first block of the engine pow (default: 1e010000)",
     )
     parser.add_argument(
-        "--seed", type=int, default=1, metavar="N", help="seed of the recorded workload (1)"
+        "--seed",
+        type=int,
+        default=1,
+        metavar="N",
+        help="seed for generating the workload (default: 1)",
     )
-    parser.add_argument("--page", metavar="DIR", help="write the report of DIR/events.csv again")
+    parser.add_argument(
+        "--page", metavar="DIR", help="only regenerate the report from DIR/events.csv"
+    )
     parser.add_argument(
         "--check",
         metavar="DIR",
-        help="derive every number of DIR/report.html from the"
-        " events again; exit with 1 if one differs",
+        help="recompute every number in DIR/report.html from the events, and exit with 1 if any "
+        "number differs",
     )
     if "--quick" in sys.argv:
         parser.set_defaults(**QUICK)
@@ -120,13 +137,13 @@ def parse():
     options.topologies = options.topologies.split(",")
     for name in options.engines:
         if name not in ENGINES:
-            parser.error(f"--engines {name}: there are {', '.join(ENGINES)}")
+            parser.error(f"--engines: unknown engine {name}; choose from {', '.join(ENGINES)}")
     for name in options.topologies:
         if name not in TOPOLOGIES:
-            parser.error(f"--topologies {name}: there are {TOPOLOGIES}")
+            parser.error(f"--topologies: unknown topology {name}; choose from {TOPOLOGIES}")
     least = 3 * MAX_FAULTY + 1
     if options.nodes < least or options.seconds < 1 or options.rate <= 0:
-        parser.error(f"at least {least} nodes, 1 second, a rate above 0 are needed")
+        parser.error(f"--nodes must be at least {least}, --seconds at least 1, and --rate above 0")
     return options
 
 
@@ -323,7 +340,8 @@ class Run:
             if time.time() > end:
                 sys.exit(
                     f"run/compare.sh: {self.name}: after {VERDICT_S} s, the observer has not "
-                    "heard all nodes. Run it again; the machine may be too busy"
+                    "received the status of all nodes. The machine may be too busy; run the "
+                    "script again"
                 )
             time.sleep(0.1)
 
@@ -361,9 +379,9 @@ class Run:
                 break
             if time.time() > end:
                 sys.exit(
-                    f"run/compare.sh: {self.name}: after {VERDICT_S} s, the nodes "
-                    f"have not dealt with the Byzantine node ({voters} have a vote). "
-                    "Run it again; the machine may be too busy"
+                    f"run/compare.sh: {self.name}: after {VERDICT_S} s, the Byzantine node has "
+                    f"not been detected or expelled ({voters} voters). The machine may be too "
+                    "busy; run the script again"
                 )
         self.row(time.time_ns() // 1000, "run", "voters", value=voters)
 
@@ -492,7 +510,10 @@ def build():
     folder = Path(BIN).resolve().parent
     is_quick = (folder / "QUICK").exists()
     if is_quick and folder != (ROOT / "build/release").resolve():
-        sys.exit(f"run/compare.sh: {folder} is a quick build; run `run/build.sh bench` for it")
+        sys.exit(
+            f"run/compare.sh: {folder} is a quick build, which is not fully optimised; measure a "
+            "build from `run/build.sh bench` instead"
+        )
     if os.access(REPLAY, os.X_OK) and not is_quick:
         return
     for command in ["run/setup.sh"], ["run/build.sh", "bench"]:
@@ -539,7 +560,7 @@ if __name__ == "__main__":
     try:
         main()
     except Interrupted as signals:
-        print("run/compare.sh: interrupted; what was started is stopped", file=sys.stderr)
+        print("run/compare.sh: interrupted; all started processes were stopped", file=sys.stderr)
         sys.exit(128 + signals.args[0])
     except OSError as error:
         print(f"run/compare.sh: {error}", file=sys.stderr)

@@ -90,8 +90,8 @@ def read(directory):
         rows.sort(key=lambda row: row["time_us"])
     if not runs or not all(select(rows, "voters") for rows in runs.values()):
         raise OSError(
-            f"{path} is incomplete, or of an earlier release; run run/compare.sh "
-            f"--out {directory} again"
+            f"{path} is incomplete, or was written by an earlier release; measure again with "
+            f"run/compare.sh --out {directory}"
         )
     return runs
 

@@ -481,17 +481,19 @@ def check(directory):
         for key, value in numbers.derive(rows).items():
             shown = page_values.pop((name, key), None)
             if shown != numbers.text(value):
-                print(f"{name} {key}: the page says {shown}, the events {numbers.text(value)}")
+                print(
+                    f"{name} {key}: the report has {shown}, the events give {numbers.text(value)}"
+                )
                 bad += 1
     for name, key in page_values:
-        print(f"{name} {key}: is on the page and in no event")
+        print(f"{name} {key}: is in the report, but cannot be derived from the events")
         bad += 1
     if page != make(directory):
-        print("the plots are not those of the events")
+        print("the report's plots do not match the events")
         bad += 1
     print(
         "run/compare.sh: {}".format(
-            "every number follows from the events" if bad == 0 else f"{bad} to explain"
+            "every number follows from the events" if bad == 0 else f"{bad} differences to explain"
         )
     )
     return 1 if bad else 0

@@ -104,7 +104,11 @@ def wallet_page(program):
 
 
 def scripts_page():
-    yield "Run these scripts in a checkout of Perch. They are not installed."
+    yield (
+        "This page shows the `--help` text of each script in `run/`. Run the scripts from the top"
+        " of Perch's source tree. The Debian package offers only `run/cluster.sh`, as the"
+        " command `perch-cluster`."
+    )
     for script in sorted(ROOT.glob("run/*.sh")):
         yield f"## run/{script.name}"
         # Each release of argparse breaks its first lines differently.

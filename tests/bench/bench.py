@@ -21,12 +21,13 @@ from cluster import BIN, IS_BIN_GIVEN, ROOT
 
 PARTS = [*ports.PARTS, "booking", "compare"]
 DESCRIPTION = f"""\
-Measure the network that `perch-wallet new-network` makes of four nodes.
-Nothing else should run meanwhile. The parts are:
+Benchmark a network of four nodes, as `perch-wallet new-network` creates it.
+Run nothing else on the machine at the same time. The benchmark has these parts:
 
 {ports.HELP}\
-  booking     the time of a booking at a city's peak, also with distant nodes
-  compare     the throughput, and a lone booking; also with three raft nodes"""
+  booking     booking latency at a city's peak load, with near and distant nodes
+  compare     throughput, and the latency of a single booking; also measured
+              with three raft nodes"""
 
 
 def parse():
@@ -42,9 +43,7 @@ def parse():
     parser.add_argument(
         "--peers",
         action="store_true",
-        help="also measure"
-        " PostgreSQL and etcd; install them if they are"
-        " missing (Debian then starts their services, too)",
+        help="also measure PostgreSQL and etcd, and install them if they are missing",
     )
     parser.add_argument(
         "--only",
@@ -54,16 +53,18 @@ def parse():
         help="measure only this part; may be repeated",
     )
     parser.add_argument(
-        "--no-real-time", action="store_true", help="compare the systems at ordinary priority"
+        "--no-real-time",
+        action="store_true",
+        help="run the part compare at normal priority instead of real-time priority",
     )
     parser.add_argument(
         "--docs",
         metavar="DIR",
-        help="measure nothing, but write the results in DIR into the documents",
+        help="do not measure; copy the results in DIR into the manual and the READMEs",
     )
     options = parser.parse_args()
     if options.docs and not Path(options.docs).is_dir():
-        parser.error(f"--docs: {options.docs} is no directory")
+        parser.error(f"--docs: {options.docs} is not a directory")
     return options
 
 

@@ -16,26 +16,24 @@ Benchmark = collections.namedtuple("Benchmark", "arguments text command")
 
 BENCHMARKS = {
     "sweep": Benchmark(
-        "[PATTERN...] [OPTION...]", "the cost of each call on two ledger sizes", ["sweep.py"]
+        "[PATTERN...] [OPTION...]", "cost of each call on a small and a big ledger", ["sweep.py"]
     ),
     "country": Benchmark(
         "[PART...] [OPTION...]", "10,000 ports with 2 million reservations", ["country.py"]
     ),
     "release": Benchmark(
-        "DIR [OPTION...]", "compare the ports with those of another release", ["release.py"]
+        "DIR [OPTION...]", "compare flights and ports with another release", ["release.py"]
     ),
     "fill": Benchmark(
-        "DIR [OPTION...]", "write a country's ledger, for other experiments", ["fill.py"]
+        "DIR [OPTION...]", "generate a country-sized ledger for experiments", ["fill.py"]
     ),
     "desk": Benchmark("", "time to open the booking desk, and to book", ["desk_times.py"]),
-    "board": Benchmark(
-        "", "time to open the dispatcher's board with 1,000 flights", ["open_board.py"]
-    ),
+    "board": Benchmark("", "time to open a board with 1,000 flights", ["open_board.py"]),
     "phone": Benchmark(
-        "[SECONDS [DIR...]]", "bytes of the pilot's view and the board", ["phone.py"]
+        "[SECONDS [DIR...]]", "data volume of the pilot's view and the board", ["phone.py"]
     ),
     "contract": Benchmark(
-        "[LIVE [BLOCKS]]", "the contract's time for a block", ["perch-bench-contract"]
+        "[LIVE [BLOCKS]]", "CPU time to execute a block in the contract", ["perch-bench-contract"]
     ),
 }
 # These benchmarks explain their options and keep their results themselves.
@@ -43,7 +41,7 @@ WITH_HELP = {"country", "fill", "release", "sweep"}
 
 
 def help_text():
-    return "other benchmarks, as in run/bench.sh NAME [ARGUMENT...]:\n" + (
+    return "other benchmarks (run/bench.sh NAME [ARGUMENT...]):\n" + (
         "\n".join(
             f"  {name + ' ' + row.arguments:<32} {row.text}" for name, row in BENCHMARKS.items()
         )
@@ -64,7 +62,7 @@ def run(name, arguments):
     folder = DOUBLES if first.startswith("perch-") else ROOT / "tests/bench"
     program = Path(folder, first)
     if not os.access(program, os.X_OK):
-        sys.exit(f"run/bench.sh: there is no {program}; build it, or unset PERCH_BIN")
+        sys.exit(f"run/bench.sh: {program} does not exist; build it, or unset PERCH_BIN")
     command = [*machine.as_root() * (name == "phone"), program, *words, *arguments]
     if name in WITH_HELP:
         os.execv(program, command)

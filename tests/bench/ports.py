@@ -266,12 +266,14 @@ PARTS = {part.__name__: part for part in (flights, far, lossy, frozen, crowd)}
 NETWORKS = [["flights", "far", "lossy"], ["frozen"], ["crowd"]]
 IN_TURN = {"crowd"}  # two releases at once would overload two cores
 HELP = """\
-  flights     behind 100 ms: the time from a request to the pad's order, and the
-              bytes of a day, of a take-off or landing, and of an island's month
-  far         behind 600 and 1,200 ms: flights, and the time without clearances
-  lossy       flights and bytes behind 600 ms, with 2 % of the packets lost
-  frozen      flights and the time without clearances, while one node is frozen
-  crowd       what the busiest server needs for many controllers at once
+  flights     ports on a link with a round trip of 100 ms: the time from a
+              request until the pad receives its order, and the data volume per
+              day, per take-off or landing, and per month of an island port
+  far         round trips of 600 and 1,200 ms: flights, and the share of the
+              time in which a port cannot issue clearances
+  lossy       a round trip of 600 ms with 2 % packet loss: flights and data volume
+  frozen      like far at 600 ms, while one node is suspended with SIGSTOP
+  crowd       the load on the busiest server when many controllers are connected
 """
 
 
@@ -282,22 +284,22 @@ def add_options(parser):
         choices=range(1, len(network.PADS) + 1),
         default=4,
         metavar="N",
-        help="flights on each route, 1 to 4 (4)",
+        help="flights on each route, 1 to 4 (default: 4)",
     )
     parser.add_argument(
         "--controllers",
         type=results.positive,
         default=200,
         metavar="N",
-        help="controllers of the part crowd, up to 980 (200)",
+        help="number of controllers in the part crowd, up to 980 (default: 200)",
     )
     parser.add_argument(
         "--duration",
         type=results.positive,
         default=300,
         metavar="N",
-        help="seconds for which flights, far, lossy and crowd watch their ports (300); "
-        "the flights themselves take up to two minutes",
+        help="seconds for which the parts flights, far, lossy and crowd monitor their ports "
+        "(default: 300); the flights themselves take up to two minutes",
     )
 
 

@@ -25,14 +25,18 @@ def positive(text):
 def add_options(parser):
     """Add the options that all tables have."""
     parser.add_argument(
-        "--seconds", type=positive, default=3, metavar="N", help="duration of each measurement (3)"
+        "--seconds",
+        type=positive,
+        default=3,
+        metavar="N",
+        help="duration of each measurement in seconds (default: 3)",
     )
     parser.add_argument(
         "--rounds",
         type=positive,
         default=5,
         metavar="N",
-        help="turns of the things that are compared (5)",
+        help="number of rounds, in which the compared systems take turns (default: 5)",
     )
     add_out_option(parser)
 
@@ -41,7 +45,8 @@ def add_out_option(parser):
     parser.add_argument(
         "--out",
         metavar="DIR",
-        help="directory for the raw results, as JSON lines (a new one in build/results)",
+        help="directory for the raw results, as JSON lines (default: a new directory in "
+        "build/results)",
     )
 
 
