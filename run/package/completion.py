@@ -16,7 +16,9 @@ from typing import NamedTuple
 
 # With this margin, argp prints each option in one line.
 ENVIRONMENT = {**os.environ, "LC_ALL": "C", "ARGP_HELP_FMT": "rmargin=8000"}
-OPTION = re.compile(r"(?m)^ {2,6}(?:-\S, )*(--[a-z0-9-]+)(?:(\[?=| (?=[A-Z]))([^]\s]+)\]?)? +(.*)")
+OPTION = re.compile(
+    r"(?m)^ {2,6}(?:-\S, )*(--[a-z0-9-]+)(?:(\[?=| (?=[A-Z]|[a-z]+\|))([^]\s]+)\]?)? +(.*)"
+)
 COMMAND = re.compile(r"(?m)^  (?!perch-)([a-z][a-z-]*)(?: \S+)*  +(\S.*)")
 CHOICES = re.compile(r"(?<![^\s[])[a-z-]+(?:\|[a-z-]+)+")  # like "new|show"
 PATH = re.compile("FILE|DIR|BACKUP")

@@ -98,6 +98,7 @@ perch-wallet reserve --port a:
 perch-wallet key new a:files
 perch-node --topology = m:mesh
 perch-cluster cut --n:--neighbours
+perch-cluster up --topology m:mesh
 END
 
 # Three pages show the same three commands, which make a booking.
