@@ -134,7 +134,8 @@ def prose(text):
 def summary(name, rule, example):
     facts = {"Signed by": " or ".join(SIGNERS[role] for role in rule.roles)}
     if rule.devices:
-        roles = ", ".join(f"`{role}`" for role in rule.devices)
+        wired = ["wired"] if "control" in rule.devices else []  # it has the same rights
+        roles = ", ".join(f"`{role}`" for role in [*rule.devices, *wired])
         facts["[Device roles](../../explanation/ownership.md#devices) that may sign"] = roles
         permitted = rule.suspended or rule.suspended_later
         facts["A suspended party may sign"] = "yes" if permitted else "no"
