@@ -5,7 +5,7 @@
 # their files and folders, so a new one needs no line here.
 cmake_minimum_required(VERSION 4.4)
 project(perch VERSION 2.0.0 LANGUAGES C)
-set(PERCH_CANDIDATE "-rc.2") # -dev between releases; empty in a final release
+set(PERCH_CANDIDATE "") # -dev between releases; empty in a final release
 
 if(PROJECT_IS_TOP_LEVEL)
 	set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
