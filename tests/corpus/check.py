@@ -15,7 +15,7 @@ from itertools import zip_longest
 from record import HERE, ROOT, operations
 
 # The number of files of each released protocol version.
-RELEASED = {1: 33, 2: 44, 3: 49}
+RELEASED = {1: 33, 2: 44, 3: 49, 4: 50}
 
 
 def difference(program, recorded):

@@ -28,11 +28,12 @@ SCHEMAS = "common ledger terms contract snapshot request policy".split()
 TESTS = """aircraft airborne bills block_limits boundaries closures codes day devices
     disputes emergencies epochs fees flight flight_end governance holds ledger_changes
     loans named_late network_limits operation parking pauses pilot_emergency policy
-    policy_state port_hours quota refusal rekey replay_cache rule_changes rules seats
-    settings terms terms_changes terms_hostile unpaired_leg upgrade waiting weights""".split()
+    policy_state port_hours quota recalled refusal rekey replay_cache rule_changes rules
+    seats settings terms terms_changes terms_hostile unpaired_leg upgrade waiting
+    weights""".split()
 # NAME.before is the test NAME in the previous protocol version. These files have
 # the old side of each rule change.
-BEFORE = "bills fees loans rule_changes terms_hostile weights".split()
+BEFORE = "recalled refusal".split()
 TESTS += [f"{name}.before" for name in BEFORE]
 # For each ledger of these tests: the most lines, and the most with variants.
 LARGE_TESTS = {
