@@ -66,8 +66,7 @@ const struct command command_set_port = {
 	.doc = "Change a port. Settings that are not given stay as they are, "
 	       "and so do all reservations: a change is refused if it would "
 	       "make two reservations conflict. Use close-pad to take a pad "
-	       "out of service. Restart the port's controller after you have "
-	       "added pads. The authority must sign this. The port's "
+	       "out of service. The authority must sign this. The port's "
 	       "controller can sign it, too, if you give only --at, and if no "
 	       "rule of the authority depends on sunrise or sunset there.",
 	.examples = "  perch-wallet set-port --name naha --pads C/north "
