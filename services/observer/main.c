@@ -34,9 +34,9 @@ static struct setting settings[] = {
 		"print whether the network can continue without this node, and "
 		"exit with 0 if it can"},
 	{"keep-disk", NULL,
-		"with --may-stop: the node's stored blocks will be kept, so it "
-		"may stop even while other nodes are still fetching old "
-		"blocks"},
+		"with --may-stop: declare that you will keep the node's disk "
+		"or a backup, so that the node may stop even while other nodes "
+		"are still fetching old blocks"},
 	{"follow", "TOPIC",
 		"print only one kind of event, as JSON lines: block, tx, slot, "
 		"chain or status"},

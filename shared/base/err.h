@@ -83,8 +83,8 @@ enum again {
 		"the address or database is in use by another process; stop "  \
 		"that process, or use another address or database")            \
 	X(TIMEOUT, "timeout", LATER,                                           \
-		N_("the request timed out; try again, but if it sent a "       \
-		   "transaction, first look up the transaction by its id"))    \
+		N_("the request timed out; try again, but if you sent a "      \
+		   "transaction, first look it up by its id"))                 \
 	X(UNREACHABLE, "unreachable", OTHER_OR_LATER,                          \
 		N_("no connection to the peer; check that it is running, its " \
 		   "address, and the firewall"))                               \

@@ -392,8 +392,8 @@ static bool fail_with_quote(
 
 	call_fail(call, PERCH_REFUSED, "price",
 		"the plan can cost %llu %s more, with an overstay rate of %llu "
-		"per hour and a cancellation period of %lld min; check the "
-		"quote, and raise the price limit",
+		"per hour and a notice period of %lld min; check the quote, "
+		"and raise the price limit",
 		(unsigned long long)quote->price, quote->currency,
 		(unsigned long long)quote->hourly,
 		(long long)(quote->notice / LOCAL_MINUTE_MS));

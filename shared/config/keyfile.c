@@ -243,9 +243,8 @@ static const char *wrong_passphrase(const char *passphrase)
 	for (const char *at = passphrase; *at != '\0'; at++) {
 		if ((unsigned char)*at >= 0x80)
 			return "wrong passphrase. Accents and voiced kana have "
-			       "two Unicode forms that look the same; convert "
-			       "the passphrase with uconv -x nfc or uconv -x "
-			       "nfd";
+			       "two Unicode forms that look the same; try the "
+			       "other form, from uconv -x nfc or uconv -x nfd";
 	}
 	return "wrong passphrase";
 }

@@ -17,15 +17,15 @@ static const char *const texts[] = {
 	[NOTE_IRREGULAR] = N_("{1}, is not reserved for the turnaround: the "
 			      "aircraft is on the pad without a regular slot. "
 			      "Leave soon, or call the port."),
-	[NOTE_AIRBORNE] = N_("{1}, is not reserved until the take-off, because "
+	[NOTE_AIRBORNE] = N_("{1}, is not reserved for the turnaround, because "
 			     "the aircraft is in the air. Extend this landing "
 			     "when the aircraft has landed."),
 	[NOTE_CLOSED_NIGHT] =
 		N_("{1}, is not reserved overnight, because the port does not "
 		   "allow that. Carry the aircraft away."),
 	[NOTE_UNHELD] = N_(
-		"The landing at {1}, does not reserve the pad until the next "
-		"take-off. Extend the landing, or carry the aircraft away."),
+		"The landing at {1}, does not keep the pad reserved for the "
+		"turnaround. Extend the landing, or carry the aircraft away."),
 	[NOTE_KEPT] = N_("This landing cannot be shortened now, so its "
 			 "turnaround stays booked and paid: {0}."),
 	[NOTE_NO_HISTORY] = N_("No evaluator has the history of this landing, "

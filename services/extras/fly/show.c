@@ -138,8 +138,8 @@ static void print_stop(const struct fly *fly, const struct pilot_action *action)
 	const struct perch_id *id = &action->reservation.id;
 	const char *text = wallet_localize(wallet,
 		action->end == LEG_LANDING
-			? N_("This landing was broken off or moved, so `fly` "
-			     "does not request the clearance again. When the "
+			? N_("This landing was aborted or moved, so `fly` does "
+			     "not request the clearance again. When the "
 			     "aircraft is ready to land on the pad shown "
 			     "above, run:")
 			: N_("The port has revoked the clearance, so `fly` "

@@ -74,10 +74,10 @@ static int run_command(struct wallet *wallet)
 	if (is_as_declared || differs)
 		explain_closed_pad(wallet);
 
-	wallet->granted = wallet_localize(
-		wallet, "the emergency is on the ledger; an aircraft in the "
-			"air needs no separate request to land, but must wait "
-			"for the port's clearance");
+	wallet->granted = wallet_localize(wallet,
+		"the emergency is on the ledger; an aircraft in the "
+		"air needs no separate request to land, but must wait "
+		"for the port's clearance");
 	int code = step_finish(step);
 	return code == EXIT_GRANTED && differs ? EXIT_REFUSED : code;
 }
@@ -99,7 +99,7 @@ const struct command command_emergency = {
 	       "--port and --pad and add --insist. A pad that the port's staff "
 	       "have stopped never opens. The port never moves the landing. If "
 	       "15 minutes are not enough, declare the emergency again. You "
-	       "can also declare an emergency for about 3 hours after a "
+	       "can still declare an emergency up to about 3 hours after a "
 	       "mistaken `end-flight`. An emergency can move the landing away "
 	       "from a usable pad at most twice in 2 minutes. If the aircraft "
 	       "gets a different pad from the one you requested, or the pad "

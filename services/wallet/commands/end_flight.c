@@ -36,7 +36,7 @@ static int run_command(struct wallet *wallet)
 const struct command command_end_flight = {
 	.name = "end-flight",
 	.group = GROUP_FLY,
-	.summary = "end a flight that has not landed on its reserved pad",
+	.summary = "end a flight that has landed away from its reserved pad",
 	.doc = "End a flight whose aircraft is on the ground, but not on the "
 	       "pad of its landing. The aircraft loses its landing place, so "
 	       "never use this while it is in the air. The fee is the same as "

@@ -157,8 +157,8 @@ void planning_print_cost(const struct planning *self, FILE *out)
 			fprintf(out,
 				wallet_localize(wallet,
 					"  included above: %llu %s remain due "
-					"for time that is given up too late to "
-					"be free\n"),
+					"for time that you give up within the "
+					"notice period\n"),
 				(unsigned long long)sum->fees, sum->currency);
 	}
 }

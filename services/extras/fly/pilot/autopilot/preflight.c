@@ -61,9 +61,9 @@ static const char stays_armed[] =
 static const char on_rotors[] =
 	N_("A VTOL cannot be held while it flies on its rotors or descends, "
 	   "unless Q_GUIDED_MODE is 1.");
-static const char unknown_item[] = N_(
-	"The wallet cannot determine where one of the mission items takes the "
-	"aircraft. Use only waypoints, loiters, take-offs and landings.");
+static const char unknown_item[] =
+	N_("The wallet cannot determine where one of the mission items takes "
+	   "the aircraft. Use waypoints, loiters, take-offs and landings.");
 static const char returns[] =
 	N_("An RTL item can end at a rally point, and a VTOL cannot be held "
 	   "during RTL. End the mission with a landing item.");
