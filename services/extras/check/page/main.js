@@ -107,8 +107,8 @@ function drawNetwork() {
           {},
           say(
             "The genesis is the file that defines a network. Get it from " +
-              "somebody whom you trust, not from the pilot. This browser remembers " +
-              "it.",
+              "somebody whom you trust, not from the pilot. This browser " +
+              "stores the file.",
           ),
         )
       : [
@@ -200,11 +200,13 @@ async function check(kind, find) {
     problem =
       kind === "camera"
         ? N_(
-            "The camera is not available. The browser must allow it, and never " +
-              "does for an address with http:. Or take a photo, and choose it here.",
+            "The camera is not available. Allow it in the browser; it " +
+              "never works at an http: address. You can also take a photo, " +
+              "and choose it here.",
           )
         : N_(
-            "The browser cannot read this file. Choose it again, or another one.",
+            "The browser cannot read this file. Choose it again, or " +
+              "choose another file.",
           );
   }
   if (stop.signal.aborted) return;
@@ -273,7 +275,7 @@ const useMembers = (bytes) =>
       if (!network.addMembers(file))
         problems = {
           "network-problem": [
-            N_("This file has no newer change of the nodes."),
+            N_("This file contains no newer change to the set of nodes."),
           ],
         };
     },

@@ -88,7 +88,8 @@ function why({verdict, text, clearance}, network) {
       );
     case "early":
       return say(
-        "This clearance begins at {0}. If that is past, this device's clock is wrong.",
+        "This clearance begins at {0}. If that time has passed, this " +
+          "device's clock is wrong.",
         moment(clearance.from),
       );
     case "not_clearance":
@@ -97,14 +98,16 @@ function why({verdict, text, clearance}, network) {
       );
     case "network":
       return say(
-        "This clearance belongs to a network other than {0}, or it was changed.",
+        "This clearance belongs to a network other than {0}, or it has " +
+          "been altered.",
         network.name,
       );
     case "signers":
       return say(
-        "Too few of the known nodes have signed it. If the network's nodes " +
-          "have changed, get its present file GENESIS.members, and add it " +
-          "below. Otherwise it is forged.",
+        "Too few of the known nodes have signed this clearance. If the " +
+          "network's nodes have changed, get the current file " +
+          "GENESIS.members, and add it below. Otherwise the clearance is " +
+          "forged.",
       );
     default:
       return say("{0}.", text[0].toUpperCase() + text.slice(1));
@@ -145,8 +148,8 @@ export function detailsOf(result, network, now) {
         "p",
         {class: "limits"},
         say(
-          "An offline check cannot know whether this clearance was revoked " +
-            "later. In doubt, ask the port.",
+          "An offline check cannot detect whether this clearance was " +
+            "revoked later. If in doubt, ask the port.",
         ),
       ),
     el(

@@ -39,7 +39,7 @@ const newsKey = (item) =>
 const NEWS = {
   role: N_("{0} was elected leader (term {3})"),
   fork: N_("Two blocks have height {2}; {0} made the later one"),
-  reverted: N_("{0} gave up its blocks above {2} ({3} in all)"),
+  reverted: N_("{0} reverted its blocks above {2} ({3} in all)"),
   down: N_("{0} is down"),
   up: NC_("restarted", "{0} is up"),
   recovered: N_("{0} has recovered, and may vote"),
@@ -49,7 +49,7 @@ const NEWS = {
 };
 
 const FAULTS = {
-  invalid: N_("its block has another result"),
+  invalid: N_("its block has a wrong result"),
   signature: N_("an invalid signature"),
   censorship: N_("it leaves a request out"),
   time: N_("its block has a wrong time"),

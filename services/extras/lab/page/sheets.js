@@ -41,7 +41,7 @@ const tell = (title, text) => openSheet(title, el("p", {}, text));
 export const showFull = () =>
   tell(
     say("Too many clicks"),
-    say("A run holds 200 clicks. Go back in time, or start a new run."),
+    say("A run is limited to 200 clicks. Go back in time, or start a new run."),
   );
 /**
  * @param {string} port
@@ -109,7 +109,8 @@ export function showNode({node: name, lie, clock}, commands) {
     group(
       say("Lie"),
       say(
-        "Most lies show when the node makes a block. One node must never lie.",
+        "Most of these faults appear only when the node makes a block. At " +
+          "least one node must stay honest.",
       ),
       Object.keys(LIES).map((way) => ({
         click: `lie.${name}.${way}`,

@@ -142,7 +142,7 @@ function obstacle(view) {
   if (most(voters) < view.quorum)
     return say(
       "Nothing becomes final: {0} votes are needed, and silent or " +
-        "recovering nodes give none",
+        "recovering nodes do not vote",
       view.quorum,
     );
   return null;
@@ -158,8 +158,8 @@ const STOPS = {
     "The checker stopped the run: two different blocks are final at height {0}",
   ),
   contradiction: N_(
-    "The checker stopped the run: a quorum has signed another block than " +
-      "the final one at height {0}",
+    "The checker stopped the run: a quorum has signed a block that " +
+      "conflicts with the final block at height {0}",
   ),
   two_leaders: N_("The checker stopped the run: two leaders in one term"),
   other: N_("The checker stopped the run: {1}"),

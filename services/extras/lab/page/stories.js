@@ -132,8 +132,8 @@ const fork = {
     },
     {
       text: N_(
-        "Without the link, neither gets the other's blocks. Each goes on " +
-          "mining on its own newest block.",
+        "Without the link, neither miner receives the other's blocks. " +
+          "Each continues to mine on its own newest block.",
       ),
       seen: N_(
         "A fork! Blocks that only A has: {0}. Only B: {1}. They stay hollow, " +
@@ -143,8 +143,9 @@ const fork = {
     },
     {
       text: N_(
-        "The two branches may give one pad to different drones. What happens " +
-          "when the link comes back? Your guess heals it.",
+        "The two branches may give one pad to different drones. What " +
+          "happens when the link comes back? Choose an answer to heal the " +
+          "link.",
       ),
       seen: N_("A's branch: {0}. B's branch: {1}."),
       see: seeFork,
@@ -165,8 +166,9 @@ const fork = {
       result(
         2,
         N_(
-          "{0} gave up its branch (blocks reverted: {1}), and took the one " +
-            "with more work. So a mined block is no promise until it is final.",
+          "{0} gave up its branch (blocks reverted: {1}), and adopted the " +
+            "branch with more work. So a mined block can be reverted until " +
+            "it is final.",
         ),
         reverted.node,
         reverted.number,
@@ -197,8 +199,8 @@ const leader = {
     },
     {
       text: N_(
-        "The others get no more heartbeats. Each waits for a random time. " +
-          "The first to lose patience asks for votes: watch for diamonds.",
+        "The others receive no more heartbeats. Each waits for a random " +
+          "time. The first to time out asks for votes: watch for diamonds.",
       ),
       seen: N_("{0} has won the election of term {1}."),
       see: (view) =>
@@ -210,8 +212,8 @@ const leader = {
     },
     {
       text: N_(
-        "The old leader still has its disk. What happens when it restarts? " +
-          "Your guess restarts it.",
+        "The old leader still has its disk. What happens when it " +
+          "restarts? Choose an answer to restart it.",
       ),
       seen: N_("{0} is down, and the chain is final up to block {1}."),
       see: (view) =>
@@ -310,8 +312,9 @@ const three = {
     },
     {
       text: N_(
-        "One of the three loses its links, too. All nodes run, in groups of " +
-          "two, two and one. What happens? Your guess cuts it off.",
+        "One of the three loses its links, too. All nodes run, in groups " +
+          "of two, two and one. What happens? Choose an answer to cut that " +
+          "node off.",
       ),
       seen: N_("{1} leads the group {0}."),
       see: (view) =>
@@ -358,7 +361,8 @@ const byzantine = {
     {
       text: N_(
         "These four nodes take turns to propose a block, and vote on it " +
-          "twice. Each vote needs three of the four. Now one of them turns bad.",
+          "twice. Each vote needs three of the four. Now one node becomes " +
+          "Byzantine: it breaks the rules.",
       ),
       seen: N_("The chain is final up to block {0}."),
       button: N_("Let D stay silent"),
@@ -382,9 +386,9 @@ const byzantine = {
     },
     {
       text: N_(
-        "Now the Byzantine node sends one block to some nodes and another to " +
-          "the rest, and votes for both. What happens? Your guess starts the " +
-          "lie.",
+        "Now the Byzantine node sends one block to some nodes and another " +
+          "to the rest, and votes for both. What happens? Choose an answer " +
+          "to start the attack.",
       ),
       seen: N_("The Byzantine node is {0}."),
       see: (view) => byzantineOf(view) && [byzantineOf(view).node],
@@ -417,9 +421,9 @@ const byzantine = {
       result(
         2,
         N_(
-          "The Byzantine node made a second block {0}. Still {1} have one " +
-            "chain, final up to block {2}. Any two groups of three share an " +
-            "honest node, and it votes for only one block.",
+          "The Byzantine node made a second block {0}, but {1} still have " +
+            "one chain, final up to block {2}. Any two groups of three " +
+            "share an honest node, which votes for only one block.",
         ),
         forged.height,
         list(honest(view)),
@@ -501,7 +505,7 @@ const disk = {
       text: N_(
         "These two would be a majority, but both lack the newest blocks. " +
           "Perch's guard keeps a node with an empty disk from voting. What " +
-          "happens without the guard? Your guess switches it off.",
+          "happens without the guard? Choose an answer to switch it off.",
       ),
       seen: N_(
         "{0} recovers and does not vote, so {1} cannot win an election.",
@@ -526,9 +530,10 @@ const disk = {
       ? result(
           3,
           N_(
-            "Two different blocks are final at height {0}, and the checker has " +
-              "stopped the run. One pad could now belong to two drones. A node " +
-              "that forgets is as dangerous as one that lies.",
+            "Two different blocks are final at height {0}, and the " +
+              "checker has stopped the run. One pad could now belong to two " +
+              "drones. A node that votes after losing its disk is as " +
+              "dangerous as a Byzantine node.",
           ),
           view.stopped.height,
         )
@@ -559,8 +564,9 @@ const order = {
   pages: [
     {
       text: N_(
-        "Consensus puts requests in one order. It does not look into them. " +
-          "Let two operators ask for the same pad and time at once.",
+        "Consensus puts requests in one order, but does not check their " +
+          "contents. Let two operators ask for the same pad and time at " +
+          "once.",
       ),
       seen: N_("{0} leads."),
       button: NC_("story", "Book one pad twice"),
@@ -592,9 +598,9 @@ const order = {
     },
     {
       text: N_(
-        "A block also states the timetable that results from it. What if the " +
-          "leader keeps the order, but claims another result? Your guess " +
-          "starts the lie.",
+        "A block also states the timetable that results from it. What if " +
+          "the leader keeps the order, but claims another result? Choose an " +
+          "answer to start the attack.",
       ),
       seen: N_("{0} leads."),
       see: seeLeader,
@@ -627,8 +633,8 @@ const order = {
                 "leads. A node signs only a result that it has computed itself.",
             )
           : N_(
-              "{1} saw that {0} signed another result than the one that they had " +
-                "computed. Now {2} leads.",
+              "{1} saw that {0} signed one result, while they had " +
+                "computed another result. Now {2} leads.",
             ),
         found[0].other,
         list(found),

@@ -137,8 +137,8 @@ export function createStory(player) {
   const waitText = (view) =>
     view.at > then.at + TIMEOUT || player.isOver()
       ? say(
-          "This run has taken another course than the story. Go back in time, " +
-            "or begin from the start.",
+          "This run no longer follows the story. Go back in time, or " +
+            "begin from the start.",
         )
       : player.isPlaying
         ? say("Watch the picture…")

@@ -528,7 +528,7 @@ def a_request_names_what_the_page_shows(tab):
     tab.go("pilot?reservation=" + slot)
     tab.sees("#request .sentences", "take off from kansai, pad B")
     tab.press("#request .sign")
-    tab.shows("refused", "named a pad that the slot has left")
+    tab.shows("refused", "moved away from the pad in your request")
 
     tab.fault(row={"version": version})
     tab.do("alice", "op_abort_take_off", slot)

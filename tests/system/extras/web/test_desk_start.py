@@ -189,7 +189,7 @@ def a_delivery_is_early_twice(tab, first, landing):
     back, home = flight(tab, "JA03", "naha/A", "haneda/A", 1800, 3000)
     tab.ask(back)
     tab.go("pilot?reservation=" + landing)
-    tab.sees("#verdict.amber", "Another request can start it")
+    tab.sees("#verdict.amber", "Another request can start the aircraft")
     tab.press("[name=abort]")
     tab.row(back, asked=0)
     tab.press("#next-leg")

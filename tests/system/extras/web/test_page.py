@@ -89,11 +89,11 @@ def voters_need_no_leader(page):
     """After a change from `raft` to `bft`, no node leads, and all is
     well, until large packets vanish."""
     assert page.driver.execute_async_script(NEW_ENGINE) == [
-        "No leader: the nodes elect one",
+        "No leader: an election is in progress",
         "The only node works",
         "bft makes the blocks from 6 on",
-        "Packets of 1,280 bytes vanish on the way from a to another node: "
-        "run perch-node doctor there",
+        "Packets of 1,280 bytes are lost on the way from a to another node: "
+        "run perch-node doctor on the sending node",
     ], "the summary follows the engine"
 
 

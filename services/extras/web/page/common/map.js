@@ -807,8 +807,9 @@ export function createMap(root, {onLook = () => {}, onPick = () => {}} = {}) {
       basemap &&
         isLarge(state) &&
         say(
-          "Move the map to see the pads of other ports. A number counts " +
-            "several of the {0} ports; a filled dot is in the timetable.",
+          "Move the map to see the pads of other ports. A number marks a " +
+            "group of the {0} ports; a filled dot marks a port that is in " +
+            "the timetable.",
           number(state.view.total),
         ),
       hasFlights &&

@@ -336,7 +336,7 @@ export function createBoard(root, desk) {
           "held",
           "warn",
           say(
-            "Flights that end unless you confirm them: {0}.",
+            "Flights that expire unless you confirm them: {0}.",
             number(held.length),
           ),
           mayBook() &&
@@ -526,7 +526,8 @@ export function createBoard(root, desk) {
           "p",
           {},
           say(
-            "Register your aircraft. Then press Next leg in an aircraft's row, and name its ports.",
+            "Register your aircraft. Then press Next leg in an aircraft's " +
+              "row, and enter the ports.",
           ),
         ),
         el(

@@ -27,8 +27,8 @@ function obstacleTexts(obstacle, desk) {
     ...new Set(obstacle.notes.map(noteText)),
     stop &&
       say(
-        "The pad at {0} cannot be held for the turnaround. Shorten the stop, " +
-          "or say that the aircraft is carried away.",
+        "The pad at {0} cannot be held for the turnaround. Shorten the " +
+          "stop, or specify that the aircraft is carried away.",
         portName(stop.subject.port),
       ),
   ].filter(Boolean);

@@ -187,7 +187,8 @@ function warningsOf(party, {kind, key, role, until}) {
       (kind === "remove" || until !== 0) &&
       party.role === "operator" &&
       say(
-        "If its pilot is in the air when it ends, a colleague must take over the flight.",
+        "If the pilot is flying when this device loses access, a " +
+          "colleague must take over the flight.",
       ),
   ].filter(Boolean);
 }
@@ -200,7 +201,8 @@ function warningsOf(party, {kind, key, role, until}) {
 function refusalText(desk, code) {
   if (code === "consent")
     return say(
-      "This request is not for {0}. On the new device, enter this name, and ask again.",
+      "This request is not for {0}. Enter that name on the new device, " +
+        "and ask to join again.",
       desk.party.name,
     );
   return code === "exists"

@@ -415,9 +415,10 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
         "p",
         {},
         say(
-          "After a loss of most nodes, the authority can go on with a single " +
-            "one. No signature can prove that. Get this file from the authority " +
-            "itself, not from this server: its nodes then decide what is cleared.",
+          "If most nodes are lost, the authority can reset the network to " +
+            "one node. No signature can prove a reset. Get this file from " +
+            "the authority itself, not from this server: the nodes in the " +
+            "file then decide what is cleared.",
         ),
       ),
       el(

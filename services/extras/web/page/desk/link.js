@@ -19,9 +19,9 @@ const CHANGE_MS = 500; // time between two reports of a change
 // unseen. So all topics count as changed this often.
 const RENEW_MS = 60000;
 export const CLOSED = N_(
-  "This network is closed, and no key of this browser is enrolled, " +
-    "or its company is suspended. Ask " +
-    "your company's manager, or the authority.",
+  "This network is closed to non-members. No key in this browser is " +
+    "enrolled, or your company is suspended. Ask your company's manager, or " +
+    "the authority.",
 );
 
 /**
@@ -163,7 +163,7 @@ export function followLink(emit) {
     const now =
       refusal ??
       (!isAnswered || !navigator.onLine
-        ? N_("What you see may be old. The desk tries again.")
+        ? N_("What you see may be old. The desk is reconnecting.")
         : isWorking
           ? null
           : N_(

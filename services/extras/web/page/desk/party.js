@@ -86,7 +86,7 @@ export const endsTooSoon = ({device}, end) =>
 export const tooSoonText = ({device}) =>
   say(
     "This device expires on {0}, less than an hour after the landing " +
-      "slot. So it does not ask to take off. Ask a manager to extend the " +
+      "slot, so it cannot ask to take off. Ask a manager to extend the " +
       "device.",
     ownClock().fullMoment(device.until),
   );
@@ -130,12 +130,14 @@ const RETIRED = {
       "with a new key. In the air, call a colleague, who can take over the flight.",
   ),
   replaced: N_(
-    "The authority has replaced this key, and it may be stolen. Forget it, and " +
-      "use your company's new key, or join as a device.",
+    "The authority has replaced this key, and it may be stolen. Press " +
+      "Forget under Keys. Then use your company's new key, or join as a " +
+      "device.",
   ),
   forgotten: N_(
-    "This key was replaced or removed, and may be stolen. Never register it " +
-      "again. Forget it, and ask your company how to go on.",
+    "This key was replaced or removed, and may be stolen. Never register " +
+      "it again. Press Forget under Keys, and ask your company what to do " +
+      "next.",
   ),
 };
 

@@ -134,14 +134,17 @@ export function placeOutcome(desk, entry) {
     return {
       isAsChosen: false,
       text: say(
-        "This did not arrive in time. The port may still expect the old landing. Try again, and call the port.",
+        "Your request did not arrive in time. The port may still expect " +
+          "the old landing. Try again, and call the port.",
       ),
     };
   if (code === "version")
     return {
       isAsChosen: false,
       text: say(
-        "Nothing has changed, because the landing was moved, cleared or made an emergency meanwhile. It is at {0}, pad {1}. Look again, and repeat this if you still want it.",
+        "Nothing has changed, because the landing was moved, cleared or " +
+          "made an emergency meanwhile. The landing is at {0}, pad {1}. " +
+          "Check it, and try again if you still want the change.",
         portName(details.port),
         details.pad,
       ),
@@ -540,7 +543,7 @@ export function createPlaces(desk, redraw) {
       }),
     );
     const note = showing.hasFailed
-      ? say("The list of places does not load. The button works without it.")
+      ? say("The list of places did not load. You can still use the button.")
       : rows.length === 0 && say("Looking for places to land…");
     return el(
       "ul",

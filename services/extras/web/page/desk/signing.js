@@ -115,7 +115,7 @@ export function limitSentences(...all) {
     ),
     ...alternates.map(({price, hourly, currency}) =>
       say(
-        "At the alternate, you pay at most {0}, and {1} for an hour more.",
+        "At the alternate, you pay at most {0}, and {1} for each extra hour.",
         amount(price, currency),
         amount(hourly, currency),
       ),
@@ -266,29 +266,30 @@ const ERRORS = {
       "by perch-wallet key new.",
   ),
   passphrase: N_(
-    "This key file has a passphrase. Make a key here instead, and ask " +
-      "the authority to replace your old one with it.",
+    "This key file has a passphrase, so the desk cannot import it. Make a " +
+      "key here instead, and ask the authority to replace your old key " +
+      "with it.",
   ),
   expired: N_(
     "Your request has arrived too late. Check the clock of this device.",
   ),
   unproved: N_("The answer has no valid proof, so the desk rejects it."),
   no_verifier: N_(
-    "The desk can verify nothing, because a module is missing. Tell your " +
-      "administrator: run/verifier.sh builds it.",
+    "The desk cannot verify anything, because a module is missing. Ask " +
+      "your administrator to build it with run/verifier.sh.",
   ),
   reset: N_(
-    "It is reported that the network was reset. The desk verifies nothing " +
-      "until you confirm that, in the view of your keys.",
+    "The network was reset, according to an unverified report. The desk " +
+      "verifies nothing until you confirm the reset under Keys.",
   ),
   members_file: N_(
     "This is not the file GENESIS.members of this network, or it is " +
       "damaged. Ask the authority for it.",
   ),
   sign_in: N_(
-    "This network is closed, and no key of this browser is enrolled, " +
-      "or its company is suspended. Ask " +
-      "your company's manager, or the authority.",
+    "This network is closed to non-members. No key in this browser is " +
+      "enrolled, or your company is suspended. Ask your company's manager, " +
+      "or the authority.",
   ),
   not_final: N_("The answer is not final yet."),
 };
@@ -299,10 +300,10 @@ const ENGLISH_ERRORS = {
   busy: N_("The server is busy. Try again in a moment."),
   full: N_("The server is busy. Try again in a moment."),
   behind: N_("The server is behind the network. Try again in a moment."),
-  not_found: N_("The server does not have this."),
-  too_large: N_("This is too large for the server."),
+  not_found: N_("The server does not have the requested data."),
+  too_large: N_("The data is too large for the server."),
   role: N_("This key may not do this."),
-  network: N_("The server has another network now. Reload the page."),
+  network: N_("The server now belongs to another network. Reload the page."),
 };
 
 /**
@@ -362,8 +363,8 @@ export const isWholeClosure = ({details: {ended, diverted, left}}) =>
 const UNDECIDED = {
   sending: N_("Sent. The answer has not come yet."),
   lapsed: N_(
-    "Your request has expired, and seems to have had no effect. That is " +
-      "unverified: check before you sign it again.",
+    "Your request has expired, and seems to have had no effect, but this " +
+      "is unverified. Check the outcome before you sign again.",
   ),
 };
 
@@ -442,8 +443,8 @@ export const outdatedShape = (label, onclick, present) =>
       "p",
       {},
       say(
-        "This has changed since you opened the form, perhaps by a colleague. " +
-          "Your form could undo that change.",
+        "The data has been changed since you opened the form, perhaps by " +
+          "a colleague. Your form could undo that change.",
       ),
     ),
     present,

@@ -81,8 +81,8 @@ export function summary(state) {
     return {
       mood: "bad",
       text: say(
-        "Packets of {1} bytes vanish on the way from {0} to another node: " +
-          "run perch-node doctor there",
+        "Packets of {1} bytes are lost on the way from {0} to another " +
+          "node: run perch-node doctor on the sending node",
         lossy.node,
         number(lossy.numbers.lost_packets),
       ),
@@ -93,7 +93,7 @@ export function summary(state) {
       text: say("Fork: the nodes build {0} different chains", number(forks)),
     };
   if (["raft", "etcd"].includes(state.network.engine) && !leader)
-    return {mood: "warn", text: say("No leader: the nodes elect one")};
+    return {mood: "warn", text: say("No leader: an election is in progress")};
   if (state.verified === 0)
     return {
       mood: "wait",

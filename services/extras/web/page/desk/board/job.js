@@ -74,7 +74,7 @@ export function openJobs(desk, redraw, isShown) {
       }
     }
     throw failure("old", () =>
-      say("You confirmed it more than 10 minutes ago."),
+      say("You confirmed this change more than 10 minutes ago."),
     );
   }
 
@@ -103,7 +103,7 @@ export function openJobs(desk, redraw, isShown) {
       )
     )
       throw failure("fee", () =>
-        say("The fee has risen. Read it, and confirm again."),
+        say("The fee has risen. Check the new fee, and confirm again."),
       );
   }
 

@@ -54,7 +54,8 @@ const ROUTINE = ["held", "returned", "parked"]; // notes that only a single flig
 
 const tooManyText = () =>
   say(
-    "These are too many flights for one confirmation. Take fewer days or aircraft at a time.",
+    "There are too many flights for one confirmation. Select fewer days " +
+      "or aircraft at a time.",
   );
 
 /** @param {Offer} offer */
@@ -145,9 +146,9 @@ function obstacleTexts(desk, offer) {
   if (refused.details?.type !== "quota") return [refusalText(desk, refused)];
   return [
     say(
-      "This needs a quota of {0} pad-hours, and {1} has {2}. Each slot counts " +
-        "at least one. Book fewer flights, or ask the network's authority to " +
-        "raise the quota.",
+      "This needs a quota of {0} pad-hours, and {1} has {2}. Each slot " +
+        "counts as at least one hour. Book fewer flights, or ask the " +
+        "network's authority to raise the quota.",
       number(neededQuota(offer)),
       desk.party.name,
       number(refused.details.quota),
@@ -338,7 +339,7 @@ export function openReview(
     if (hasRisen(confirmed, feesOf(results))) {
       offer = {...offer, cost: withFees(cost, feesOf(results))};
       throw failure("fee", () =>
-        say("The fee has risen. Read it, and confirm again."),
+        say("The fee has risen. Check the new fee, and confirm again."),
       );
     }
 

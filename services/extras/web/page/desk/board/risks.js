@@ -120,7 +120,8 @@ function padRisk(leg, first, ports) {
     return warn(
       "pad",
       say(
-        "The staff of {0} report {2} on pad {1}. No landing is cleared until it has left. Call the port.",
+        "The staff of {0} report {2} on pad {1}. No landing is cleared " +
+          "until that aircraft has left. Call the port.",
         portName(leg.port),
         leg.pad,
         pad.standing.aircraft || say("an aircraft"),
@@ -237,7 +238,8 @@ const legRisks = (leg, first, ports) => [
     bad(
       "overstay",
       say(
-        "The aircraft is still on the pad after its slot. Leave, or carry it away.",
+        "The aircraft is still on the pad after its slot. Take off, or " +
+          "carry it away.",
       ),
     ),
   leg.state === "contingent" &&
@@ -392,9 +394,9 @@ export function risksOf(flight, {flights, ports, party}) {
       warn(
         "idle-hold",
         say(
-          "The pad is still booked for a turnaround, at its price, but no next " +
-            "leg starts there. Book one, or give the time back with Shorten " +
-            "while the aircraft is on the ground.",
+          "The pad is still booked and charged for a turnaround, but no " +
+            "next leg starts there. Book a leg, or release the time with " +
+            "Shorten while the aircraft is on the ground.",
         ),
       ),
   ]

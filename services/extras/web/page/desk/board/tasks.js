@@ -147,7 +147,8 @@ export function importTask(desk, file, chooseAgain, ask) {
     if (!bytes)
       return emptyOffer(
         say(
-          "The browser cannot read this file. Choose it again, or another one.",
+          "The browser cannot read this file. Choose it again, or choose " +
+            "another file.",
         ),
       );
 

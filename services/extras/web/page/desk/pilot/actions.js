@@ -122,8 +122,8 @@ export function addPilotSentences(list) {
     leave_early: () => [
       say("Move the take-off forward to now"),
       say(
-        "The aircraft may start at once. Its landing slot begins earlier by " +
-          "as much, and the ports may charge the added time.",
+        "The aircraft may start at once. Its landing slot begins earlier " +
+          "by the same amount, and the ports may charge the added time.",
       ),
     ],
     abort_take_off: ({reservation}) => [
@@ -144,10 +144,12 @@ export function addPilotSentences(list) {
       say("Declare an emergency"),
       port === ""
         ? say(
-            "The aircraft gets its reserved pad for 15 minutes, and the port clears it first.",
+            "The aircraft gets its reserved pad for 15 minutes, and the " +
+              "port clears it ahead of others.",
           )
         : say(
-            "The aircraft gets {0}, pad {1}, for 15 minutes, and the port clears it first.",
+            "The aircraft gets {0}, pad {1}, for 15 minutes, and the port " +
+              "clears it ahead of others.",
             signedName(port),
             pad,
           ),

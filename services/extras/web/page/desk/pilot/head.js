@@ -53,7 +53,8 @@ const WHERE = {
   was_on_pad: N_("{0} has landed at {1}, pad {2}, and has since left the pad."),
   other_pad: N_("{0} is not on this take-off's pad, but at {1}, pad {2}."),
   other_flight: N_(
-    "{0} is on another flight, to {1}. Open that one to land, or for an emergency.",
+    "{0} is on another flight, to {1}. Open that flight to land or to " +
+      "declare an emergency.",
   ),
   departed: N_("{0} has left {1}, pad {2}."),
   unreported: N_("{1} has not reported the take-off of {0}."),

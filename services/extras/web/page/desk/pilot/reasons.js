@@ -31,11 +31,13 @@ const REASONS = {
   ),
   over: N_("This clearance is over. Do not use it."),
   other_request: N_(
-    "The port's clearance does not answer this browser's latest " +
-      "request. Use the device that asked, or wait until it ends.",
+    "The port's clearance is not for this browser's latest request. Use " +
+      "the device that asked, or wait until the clearance ends.",
   ),
   ask_again: N_("No request is open. Ask again."),
-  other_asked: N_("Another device has asked. Ask here to get the answer here."),
+  other_asked: N_(
+    "Another device has asked. To get the answer on this device, ask here.",
+  ),
   refused: N_("Your request was refused. {0}."),
   revoked: N_("The clearance is revoked. Call the port before you ask again."),
   was_stopped: N_(
@@ -44,7 +46,8 @@ const REASONS = {
   expired: N_("The clearance has expired."),
   aborted: N_("The take-off was aborted. You keep the slot."),
   stayed: N_(
-    "The clearance is over, and the port has measured the aircraft on its pad.",
+    "The clearance is over, and the port has detected the aircraft on its " +
+      "pad.",
   ),
   lapsed: N_(
     "Your request did not arrive in time, and has expired. Ask again.",
@@ -54,8 +57,8 @@ const REASONS = {
     "The reservation has changed, and its request has ended. Ask again.",
   ),
   voided: N_(
-    "The request ended because the aircraft was cleared to take off, " +
-      "took off or landed after it. Ask again.",
+    "The request ended because the aircraft was later cleared to take " +
+      "off, took off or landed. Ask again.",
   ),
   no_early_landing: N_(
     "You cannot leave now, because the landing slot cannot begin " +
@@ -79,7 +82,9 @@ const REASONS = {
     "The port's answer to this emergency does not appear here.",
   ),
   unseen_emergency: N_(
-    "No port has seen this flight take off, and another such emergency of your company holds pad {1}. Wait until it has landed, or press Emergency to choose another port.",
+    "No port has seen this flight take off, and another such emergency " +
+      "flight of your company holds pad {1}. Wait until that flight has " +
+      "landed, or press Emergency to choose another port.",
   ),
   lock_overdue: N_(
     "{0} has not reported the last movement at pad {1}, so it clears no aircraft at your pad. Call the port.",
@@ -90,7 +95,8 @@ const REASONS = {
   unusable: N_("{0}, pad {1} cannot be used now: {2}"),
   blocked: N_("{0}, pad {1} is blocked until it is measured empty."),
   standing: N_(
-    "The staff of {0} report {2} on pad {1}. No landing is cleared until it has left. Call the port.",
+    "The staff of {0} report {2} on pad {1}. No landing is cleared until " +
+      "that aircraft has left. Call the port.",
   ),
   closed: N_("{0}, pad {1} is closed."),
   emergency_ahead: N_(
@@ -112,17 +118,18 @@ const REASONS = {
 /** @type {Record<string, string>} */
 const REFUSALS = {
   moved: N_(
-    "Your request named a pad that the slot has left. Read the place, and ask again.",
+    "Your slot has moved away from the pad in your request. Check the new " +
+      "place, and ask again.",
   ),
   version: N_(
     "The take-off was aborted, stopped or changed before your request arrived. Ask again only if it is safe.",
   ),
   pad_stopped: N_("The pad was stopped when your request arrived. Ask again."),
   pad_closed: N_(
-    "Your slot is over, and the pad is closed in the next minutes.",
+    "Your slot is over, and the pad is closed within the next few minutes.",
   ),
   slot_taken: N_(
-    "Your slot is over, and the pad is not free for the next minutes.",
+    "Your slot is over, and the pad is not free for the next few minutes.",
   ),
 };
 
@@ -204,7 +211,8 @@ function reasonText(desk, verdict, row) {
   if (verdict.pad) return troubleText(verdict);
   if (code === "version" && !canTakeOff(row))
     return say(
-      "The landing had a go-around or a report that this page had not shown yet. Read the page, and ask again.",
+      "A go-around or a report changed the landing before this page " +
+        "showed it. Check the page, and ask again.",
     );
   if (verdict.operation === "leave_early" && code === "destination")
     return say(REASONS.no_early_landing);
@@ -235,7 +243,7 @@ function moveText({port, start, end, setback, change}) {
   const slot = clockOf(port).span(start, end);
   return setback?.reason && setback.height === change?.height
     ? say(
-        "Its pad was closed: {0}. New slot: {1}.",
+        "The previous pad was closed: {0}. New slot: {1}.",
         isolated(setback.reason),
         slot,
       )
@@ -251,7 +259,8 @@ export function whyText({desk, visit, situation, phase: {phase, isUnsure}}) {
   if (!isUnsure) {
     if (verdict.reason === "state" && situation.mayRecall)
       return say(
-        "The port saw something on the pad, but could not tell that it was your aircraft.",
+        "The port detected something on the pad, but could not identify " +
+          "it as your aircraft.",
       );
     if (phase === "moved") return moveText(landingOf(situation));
     if (["no_pad", "emergency"].includes(phase) && trouble)
@@ -275,8 +284,8 @@ export function whyText({desk, visit, situation, phase: {phase, isUnsure}}) {
 export function startText({id, legs, starts, verdict: {reason}}, hasRestarted) {
   if (starts.length === 0 && hasRestarted)
     return say(
-      "The server has restarted. For up to 6 minutes, it cannot exclude an " +
-        "earlier clearance. You can ask as usual.",
+      "The server has restarted. For up to 6 minutes, it cannot rule out " +
+        "an earlier clearance. You can ask as usual.",
     );
 
   /** @param {PossibleStart["stage"]} stage */
@@ -289,7 +298,8 @@ export function startText({id, legs, starts, verdict: {reason}}, hasRestarted) {
       (one.stage === "asked" ||
         legs.every((leg) => leg.reservation !== one.reservation)),
   );
-  if (other) return say("Another request can start it. {0}.", legText(other));
+  if (other)
+    return say("Another request can start the aircraft. {0}.", legText(other));
   if (has("cleared"))
     return (
       reason !== "checking" &&

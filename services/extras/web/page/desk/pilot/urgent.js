@@ -380,7 +380,8 @@ export function placesShape(scene, name) {
           text,
           el("br", {}),
           say(
-            "A person may be on it. It does not open for an emergency, so tap another pad.",
+            "A person may be on the pad. The pad does not open for an " +
+              "emergency, so tap another pad.",
           ),
         ],
     },

@@ -39,13 +39,13 @@ import {checkPlan} from "./check.js";
 const PLAN_MS = 30000; // a large plan can wait for its client's turn
 
 const EXCESSES = {
-  operation: N_("It has another kind of operation."),
+  operation: N_("It contains another kind of operation."),
   flight: N_("It changes a flight that you have not selected."),
   aircraft: N_("It gives a flight to another aircraft."),
   time: N_("It moves a slot to another time."),
   pad: N_("It moves a slot to another pad."),
   booking: N_("It books another flight."),
-  loss: N_("It could lose, split or double a flight."),
+  loss: N_("It could lose, split or duplicate a flight."),
   length: N_("It changes the length of a slot."),
   price: N_("Its price limits are higher than its price."),
 };
@@ -214,8 +214,9 @@ function notesOf({request, notes}, restsWithStandIn) {
   const all = notes.filter(({word}) => word !== "stand_in");
   if (!restsWithStandIn) return all;
   const text = say(
-    "This swap takes several steps. If it stops between two, every slot is kept, " +
-      "but some flights are listed under {0} until you finish it.",
+    "This swap takes several steps. If it stops partway, every slot is " +
+      "kept, but some flights are listed under {0} until you finish the " +
+      "swap.",
     request.stand_in,
   );
   return [

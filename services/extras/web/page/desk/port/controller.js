@@ -18,8 +18,8 @@ const STATES = {
     mood: "bad",
     title: N_("The controller is silent."),
     advice: N_(
-      "Without it, no aircraft is cleared here. Check that perch-controller " +
-        "is running, and read its log.",
+      "Without the controller, no aircraft is cleared here. Check that " +
+        "perch-controller is running, and read its log.",
     ),
   },
   unready: {mood: "bad", advice: N_("Read the log of perch-controller.")},

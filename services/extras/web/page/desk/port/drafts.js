@@ -218,7 +218,8 @@ function readPeriods(draft) {
       return problem(
         `${period.key} ${until ? "from" : "until"}`,
         say(
-          "Period {0} needs two times, like 09:30 or sunset. It opens before 24:00.",
+          "Period {0} needs two times, like 09:30 or sunset. The first " +
+            "must be before 24:00.",
           i + 1,
         ),
       );
@@ -268,7 +269,7 @@ function readExpression(draft) {
   if (byteCount(read.expression ?? "") > EXPRESSION_BYTES)
     return problem(
       "expression",
-      say("This needs more than 512 bytes. Shorten it."),
+      say("This expression exceeds 512 bytes. Shorten it."),
     );
   return read;
 }
@@ -298,7 +299,10 @@ function readHolidays(port, draft, verifier) {
   if (Math.max(added.length, removed.length) > DATES_MAX)
     return problem(
       "dates",
-      say("Add and remove {0} dates at most in one step.", DATES_MAX),
+      say(
+        "In one step, you can add up to {0} dates, and remove as many.",
+        DATES_MAX,
+      ),
     );
   return {ops: [operation("set_holidays", {port, added, removed})]};
 }
@@ -626,8 +630,8 @@ export function draftFields(draft, context) {
         "p",
         {class: "note"},
         say(
-          "Give all dates of a year at once, with spaces between them. They " +
-            "count only for hours and prices that name holidays.",
+          "Give all dates of a year at once, with spaces between them. " +
+            "They affect only hours and prices that refer to holidays.",
         ),
       ),
     ];

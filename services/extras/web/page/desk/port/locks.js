@@ -205,7 +205,8 @@ export function createLocks(view, padForms) {
     const advice =
       desk.now() < desk.ledger.loaded().reportDue(lock)
         ? say(
-            "The aircraft may still be moving. The controller reports when that is over.",
+            "The aircraft may still be moving. The controller reports " +
+              "when the movement has ended.",
           )
         : say(
             "The controller's report is overdue. Look at the pad, and report what you see.",

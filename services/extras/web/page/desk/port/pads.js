@@ -736,7 +736,8 @@ export function createPads(view, controllerState) {
       message(
         "warn",
         say(
-          "This stop belongs to {0}, and not to you: “{1}”. Somebody may be on the pad. Ask them to release it, if you can.",
+          "This stop belongs to {0}, and not to you: “{1}”. Somebody may " +
+            "be on the pad. If you can, ask the stop's owner to release it.",
           holder,
           isolated(task.stop.reason),
         ),

@@ -47,18 +47,19 @@ const OWN_WORDS = {
   ),
   no_holidays: N_("the port has no holidays for that year; enter them first"),
   other_hours: N_(
-    "hours of another name apply then; edit those, or use their name",
+    "hours with another name apply in that period; edit those hours, or " +
+      "use their name",
   ),
   currency: N_(
-    "other prices have another currency then; use that currency, or " +
-      "remove those prices first",
+    "other prices in that period have another currency; use that " +
+      "currency, or remove those prices first",
   ),
   too_many_rules: N_(
     "a port can have 8 sets of hours and 4 prices at a time, and 12 of " +
       "each including planned changes; remove one",
   ),
   unknown_rule: N_(
-    "nothing of this name applies in that time; change the time",
+    "no setting with this name applies in that period; change the period",
   ),
   holiday_date: N_(
     "a port has up to 128 holidays, until the year after next; remove some",

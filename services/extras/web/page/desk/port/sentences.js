@@ -198,7 +198,7 @@ const LATE_MOVEMENT = N_(
 /** @param {{port?: string, lock?: number, time?: number}} op */
 const lockSentences = ({port, lock, time}) => [
   say("Seen at {0}.", clockOf(port).moment(time)),
-  {detail: say("The report names lock {0}.", lock)},
+  {detail: say("The report refers to lock {0}.", lock)},
 ];
 
 /** @param {{number?: number}} op */
@@ -250,9 +250,9 @@ addSentences({
   vacated: (op) => [
     say("The pad is empty: {0}", signedWhere(op)),
     say(
-      "This ends the stay of every aircraft on it, and unblocks it. Look " +
-        "at the pad first. No landing is cleared while its sensor sees " +
-        "something.",
+      "This unblocks the pad, and ends the stay of every aircraft on it. " +
+        "Look at the pad first. No landing is cleared while its sensor " +
+        "detects something.",
     ),
   ],
   placed: (op) => [
@@ -295,7 +295,8 @@ addSentences({
     say("End the emergency"),
     idSentence(op.reservation),
     say(
-      "The aircraft loses its clearance and its priority. Sign only if you know that it is on the ground, or does not come.",
+      "The aircraft loses its clearance and its priority. Sign only if " +
+        "you know that it is on the ground, or is not coming.",
     ),
     {detail: say("This ends declaration {0}, and no later one.", op.nonce)},
   ],
@@ -328,7 +329,7 @@ addSentences({
             say("In OpenStreetMap's notation: “{0}”.", op.hours),
           ),
           say(
-            "A refused operator reads: {0}",
+            "Message for a refused operator: {0}",
             listText(
               [op.text, op.text_ja]
                 .filter(Boolean)

@@ -227,11 +227,11 @@ export function weekShape(before, after) {
       {class: "note"},
       [
         rows.some(({cells}) => cells.some(({old}) => old)) &&
-          say("What is struck out applies now."),
+          say("Struck-out values are the current ones."),
         prices.some((price) => price?.varies) &&
           say("* The price changes within the hour."),
         prices.includes(null) &&
-          say("† The price depends on the aircraft, or has no value."),
+          say("† The price depends on the aircraft, or cannot be computed."),
         say(
           "This is for ordinary flights. Rules about the aircraft, the traffic " +
             "or the weather can still refuse one.",

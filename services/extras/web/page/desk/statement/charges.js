@@ -108,7 +108,8 @@ const REASONS = {
   given_back: N_("Cancelled or moved too late to be free."),
   port_alone: N_("Only the port reports that the aircraft used the pad."),
   asked_late: N_(
-    "A late request got no clearance. The time before it is charged.",
+    "A late request got no clearance. The time before the request is " +
+      "charged.",
   ),
   in_time: N_("Cancelled or moved in time."),
   taken_away: N_(
