@@ -28,7 +28,9 @@ static struct setting settings[] = {
 	{"genesis", "FILE", "genesis file of the network", NULL, true},
 	{"key", "FILE", "key file of the first wallet", NULL, true},
 	{"other", "FILE", "key file of the second wallet", NULL, true},
-	{"chain", "NAME", "chain of the genesis (default: its first one)"},
+	{"chain", "NAME",
+		"chain to use, if the genesis defines several (default: the "
+		"first chain)"},
 	{"timeout", "TIME",
 		"how long to wait for the outcome of a transaction (default: "
 		"10s)",

@@ -61,7 +61,7 @@ def test_a_false_window_is_not_signed(cluster, hour, words):
     take_off = book(cluster, hour)
     with LyingEvaluator(cluster, lie_about(take_off, -2)) as liar:
         code, _, err = wallet(cluster, liar, words[0], take_off["reservation"], *words[1:])
-    assert code == 3 and "not what the ledger proves" in err
+    assert code == 3 and "does not match the ledger's proof" in err
     assert start_of(cluster, take_off) == take_off["start"]
 
 

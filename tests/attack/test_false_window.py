@@ -73,7 +73,7 @@ def inquire(request, cluster, booked):
     def wallet(evaluator, start, end):
         words = *wallet_words(start, end), "--json", "--evaluator", evaluator
         code, out, err = cluster.try_wallet("alice", *words)
-        assert code == 0 or "not what the ledger proves" in err, err
+        assert code == 0 or "does not match the ledger's proof" in err, err
         return None if code else {each["reservation"] for each in json.loads(out)["reservations"]}
 
     def python(evaluator, start, end):

@@ -59,7 +59,7 @@ def check_reports(cluster, web):
 
     until(lambda: CAUSE.search(health()), 10, "/healthz")
     until(
-        lambda: re.search("entries are those of alice", cluster.log(cluster.wait_leader())),
+        lambda: re.search("entries belong to alice", cluster.log(cluster.wait_leader())),
         10,
         "the log names the party",
     )

@@ -226,7 +226,7 @@ UNIT_FAULTS = [
         "unit_io_follower true_blocks_are_kept",
     ),
     # write_durably does not sync the file.
-    ("shared/disk/directory.c", "fsync(fd) != 0 ||", "", "unit_durable a_written_file"),
+    ("shared/disk/directory.c", "RETRY(fsync(fd)) != 0 ||", "", "unit_durable a_written_file"),
     # write_durably does not sync the name.
     (
         "shared/disk/directory.c",

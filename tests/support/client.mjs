@@ -88,10 +88,10 @@ const [{reservation}] = await client.resume(file);
 for (const each of results) assert.deepEqual(each, reservation);
 await assert.rejects(
   client.reserve({...slot, pad: "A", file}),
-  /has another transaction/,
+  /contains another transaction/,
 );
 writeFileSync(file, "junk");
-await assert.rejects(client.resume(file), /has no valid transaction/);
+await assert.rejects(client.resume(file), /contains no valid transaction/);
 const taken = await errorOf(client.reserve(slot));
 assert.deepEqual(
   [taken.code, taken.conflicts[0].id, taken.free.length > 0],

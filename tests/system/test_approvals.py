@@ -111,7 +111,7 @@ def test_steady_traffic():
             cluster.wallet("alice", "reserve", *slot(hour))
             if hour == 10:
                 code, _, err = cluster.try_wallet("authority", "set-engine bft")
-                assert code == 1 and "too far ahead" in err, err
+                assert code == 1 and "too far in the future" in err, err
         cluster.wallet("second", "set-engine bft")
         assert len(waiting(cluster)) == 1, waiting(cluster)
 
@@ -252,7 +252,7 @@ def test_lost_quorum():
 
         # The first key has missed the outcome, and repeats its command.
         code, text = reset(cluster, "fifth", *node, "--yes")
-        assert code == 0 and "goes on alone" in text, text
+        assert code == 0 and "continues as the only voter" in text, text
         assert first.read_bytes() == second.read_bytes()
         second.rename(cluster.json["genesis"] + ".members.2")
         shutil.copy(first, second)

@@ -128,8 +128,12 @@ def test_only_one():
         for hours in 2, 3, 4:
             reserve(cluster, hours)
         said = restore(cluster, name, "backup")
-        assert "runs, and has newer blocks" in said, said
-        until(lambda: "A single node needs no backup" in cluster.log(name), 20, "the log says so")
+        assert "is running, and has newer blocks" in said, said
+        until(
+            lambda: "A single failed node needs no backup" in cluster.log(name),
+            20,
+            "the log says so",
+        )
         cluster.script("kill", name)
         shutil.rmtree(data)
         cluster.script("restart", name)
@@ -179,7 +183,7 @@ def test_restored_by_mistake():
         back_up(cluster, name, "nightly", 1, f"has the blocks up to {good}")
         for hours in range(10, 20):
             reserve(cluster, hours)
-        back_up(cluster, name, "nightly", 1, "other ones after")
+        back_up(cluster, name, "nightly", 1, "different blocks after")
 
         assert tip_of(restore(cluster, name, "nightly")) == good
         reserve(cluster, 10)

@@ -123,7 +123,7 @@ def wrong_arguments(cluster):
         )
         assert list(found) == 10 * PORTS, "an answer to another thread"
     assert client_of(cluster, "alice").resume(path)[0].reservation == made
-    fails("has another transaction", reserve, pad="B")
+    fails("contains another transaction", reserve, pad="B")
     for junk in b"", b"junk", path.read_bytes()[:-8] + bytes(8):
         path.write_bytes(junk)
         fails(str(path), client.resume, path)

@@ -113,7 +113,7 @@ def test_the_question_comes_after_the_pad_is_closed(cluster):
             assert terminal.wait() == 1 and closed(cluster, "naha") == ""
 
     with Terminal(cluster, "naha", ICE) as terminal:
-        assert "revoked for good: at least 1." in terminal.read_until(QUESTION)
+        assert "permanently revoked: at least 1." in terminal.read_until(QUESTION)
         assert closed(cluster, "naha") == "A"
         terminal.type("n\n")
         terminal.read_until("end by itself")

@@ -150,7 +150,7 @@ def test_killed_between_clear_and_landed():
 
 
 def check_go_around_limits(cluster, arrival):
-    for option, value, why in ("--for", "26m", "up to 15m"), ("--from", "+26m", "within 30m"):
+    for option, value, why in ("--for", "26m", "at most 15m"), ("--from", "+26m", "within 30m"):
         code, _, err = cluster.try_wallet(
             "alice", "go-around", arrival.hex(), *split("--port naha --pad A"), option, value
         )

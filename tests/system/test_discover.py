@@ -14,7 +14,7 @@ import time
 from cluster import BIN, Cluster, run, until
 from joiner import Joiner
 
-COMMAND, SAVED, DNS = "the command line", "the saved peers", "a name of"
+COMMAND, SAVED, DNS = "the command line", "the saved peers", "a DNS name"
 GENESIS, PEERS = "the genesis list", "another member"
 
 
@@ -239,7 +239,9 @@ def nearest(blocks=0, **options):
             """Return the measured time in us if this member was chosen
             last. A member that was too busy to answer is measured again
             after a minute."""
-            found = re.findall(r"nearest member is (\w+), (\d+) us", near.log())
+            found = re.findall(
+                r"nearest member is (\w+), with a round-trip time of (\d+) us", near.log()
+            )
             return found and found[-1][0] == name and int(found[-1][1])
 
         first = until(lambda: chosen(names[2]), 30, "it has measured")

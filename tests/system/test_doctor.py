@@ -47,20 +47,20 @@ def test_running():
         copy = cluster.base / "copy.zpl"
         with open(cluster.json["genesis"], "rb") as file, open(copy, "wb") as other:
             other.write(file.read()[:-1])  # without the last line end
-        finds(cluster, f"has another genesis than {copy}", "--genesis", copy)
+        finds(cluster, f"has a genesis that differs from {copy}", "--genesis", copy)
         cluster.script("cut", NAME, "all")
-        until(lambda: "nothing comes from it" in doctor(cluster), 20, "the cut")
+        until(lambda: "receives nothing from it" in doctor(cluster), 20, "the cut")
         cluster.script("heal")
         until(lambda: "Nothing is wrong.\n" in doctor(cluster), 20, "the links")
         cluster.script("stop", "the_blue_sky")
-        finds(cluster, "its machine is up, but nobody listens there")
+        finds(cluster, "its machine is up, but no program listens at that address")
 
 
 def test_stopped():
     with Cluster(nodes=3) as cluster:
         cluster.script("stop", NAME)
         cluster.wait_leader(but=NAME)
-        assert "the node does not run: start it" in doctor(cluster), "it runs"
+        assert "the node is not running: start it" in doctor(cluster), "it runs"
         key = cluster.dir / "keys" / f"{NAME}.key"
         data = cluster.dir / "data" / NAME
         finds(cluster, "none.zpl", "--genesis", cluster.dir / "none.zpl")
@@ -123,12 +123,12 @@ def test_large_packets():
         run("nft", f"add rule ip t c tcp dport {{ {', '.join(ports)} }} ip length > 700 drop")
         cluster.try_wallet("alice", "reserve --port haneda --timeout 1s")
         until(
-            lambda: "packets of 1280 bytes vanish" in cluster.try_script("status")[2],
+            lambda: "packets of 1280 bytes are lost" in cluster.try_script("status")[2],
             20,
             "the status",
         )
         out = doctor(cluster)
         assert (
-            "packets of 1280 bytes vanish on the way to the_blue_sky" in out
+            "packets of 1280 bytes are lost on the way to the_blue_sky" in out
             and "firewall" not in out
         ), out

@@ -40,7 +40,7 @@ def dropped(cluster):
         height
         for node in cluster.json["nodes"]
         for height in re.findall(
-            r"after block (\d+), \w+ should have made", cluster.log(node["name"])
+            r"after block (\d+), the engine should have changed to \w+", cluster.log(node["name"])
         )
     }
 

@@ -113,7 +113,7 @@ def test_settings():
         )
         check(2, ["bad.zpl"], genesis("perch", "porch"))
         for head, end, cause in (
-            ("", "\r\n", "line ends of Windows"),
+            ("", "\r\n", "Windows line endings"),
             ("\ufeff", "\n", "byte order mark"),
         ):
             script = write(cluster.base / "pads", head + "#!/bin/sh" + end)
@@ -260,9 +260,9 @@ def test_wrong_data_directories():
 
         other = write(cluster.base / "other.zpl", read(cluster.json["genesis"]) + "# other\n")
         evaluator = [BIN / "perch-evaluator", "--config", cluster.conf("evaluator")]
-        check(1, ["another network", "setting genesis"], [*evaluator, "--genesis", other])
+        check(1, ["a different network", "setting genesis"], [*evaluator, "--genesis", other])
         cluster.script("restart", "evaluator")
-        until(lambda: "goes on from height" in cluster.log("evaluator"), 30, "its state is kept")
+        until(lambda: "resuming from height" in cluster.log("evaluator"), 30, "its state is kept")
 
         empty = ["--config", cluster.conf("the_leader_node"), "--data", cluster.base / "empty"]
         check(1, ["nothing was restored", "setting data"], [NODE, "restore", *empty])
@@ -426,7 +426,7 @@ def no_such_thing(cluster, alice):
         (["--for", "longer than 0s"], ["inquire", "naha", "--from", "+1h", "--for", "0s"]),
         (["--from", "year 2100"], ["inquire", "naha", "--from", "2101-01-01T00:00:00Z"]),
         (["--for", "longer than 0s"], ["fly", "--for", "0s"]),
-        (["--prove", "name PORT"], ["inquire", "--prove", "--from", "+1h"]),
+        (["--prove", "give PORT"], ["inquire", "--prove", "--from", "+1h"]),
         (["--quota --set", "missing"], ["set-party", "--party", "58" + "66" * 31]),
         (["--at", "LATITUDE,LONGITUDE"], ["set-port", "--name", "naha", "--at", "95,0"]),
         (["none.clearance", "No such file"], ["verify", "none.clearance"]),
@@ -546,18 +546,20 @@ def test_controllers():
 
         with controller("nara") as new, controller("naha") as wrong:
             try:
-                until(lambda: in_log("naha", "not that of this port's"), 20, "whose key it is not")
-                until(lambda: in_log("nara", "no port nara yet"), 20, "no port")
+                until(
+                    lambda: in_log("naha", "not the key of this port's"), 20, "whose key it is not"
+                )
+                until(lambda: in_log("nara", "has no port nara;"), 20, "no port")
                 public = cluster.wallet("alice", "key show", key)["key"]
                 cluster.wallet("authority", f"register port --name nara --party {public} --pads A")
                 until(lambda: in_log("nara", "pad nara/A"), 20, "the new port")
                 rows = read(cluster.base / "nara").split("\n")
                 assert (
                     not any(
-                        "no port nara yet" in row and row[-40:] == after[-40:]
+                        "has no port nara;" in row and row[-40:] == after[-40:]
                         for row, after in zip(rows, rows[1:])
                     )
-                    and in_log("nara", "not that of") == 0
+                    and in_log("nara", "not the key of") == 0
                 ), rows
             finally:
                 new.terminate()

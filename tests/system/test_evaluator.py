@@ -49,8 +49,8 @@ def test_starts_from_a_state():
         keep_blocks(cluster, KEPT)
         first, last = reserve_until(cluster, KEPT + 1)
         start_new(cluster, "the history is complete")
-        assert f"answers from height {KEPT} on" in cluster.log("evaluator"), cluster.log(
-            "evaluator"
+        assert f"answering queries from height {KEPT} onwards" in cluster.log("evaluator"), (
+            cluster.log("evaluator")
         )
         assert transitions(cluster, first) == WHOLE, "the first reservation's history"
         assert transitions(cluster, last) == WHOLE, "the last reservation's history"

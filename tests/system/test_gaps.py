@@ -98,7 +98,7 @@ def files_of(path):
 
 def check_gap(cluster, ended, kept, first):
     """Each answer names the gap, and guesses nothing."""
-    until(lambda: "but for its gaps" in cluster.log("evaluator"), 60, "the evaluator")
+    until(lambda: "except for its gaps" in cluster.log("evaluator"), 60, "the evaluator")
     blocks = re.search(r"lacks the (blocks (\d+) to \d+), from 2\S+ to 2", cluster.log("evaluator"))
     assert int(blocks[2]) == first and "delete its" not in cluster.log("evaluator"), cluster.log(
         "evaluator"
@@ -314,7 +314,7 @@ def test_readers_were_cut_off():
             for pid in paused:
                 os.kill(pid, signal.SIGCONT)
 
-        until(lambda: "but for its gaps" in cluster.log("evaluator"), 60, "evaluator")
+        until(lambda: "except for its gaps" in cluster.log("evaluator"), 60, "evaluator")
 
         def is_observer_back():
             send(cluster, "alice", 1)  # it goes on after the newest block, so make another one

@@ -52,7 +52,7 @@ def test_words_for_people(cluster):
     assert (
         code == 1
         and "refused: slot_taken" in text
-        and "in the way:" in text
+        and "conflicts with:" in text
         and text.count("free:") == 3
         and "reserved" not in text
     ), text

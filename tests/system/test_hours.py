@@ -151,7 +151,7 @@ def test_the_authority_signs_no_invented_clock(cluster):
     cluster.wallet(*clock, "Europe/Berlin")
     before = cluster.wallet("bob", "rules haneda")["changes"]
     said = text(cluster, *price)
-    assert "with changes for summer time" in said, said
+    assert "with daylight-saving changes" in said, said
     assert cluster.wallet("bob", "rules haneda")["changes"] == before
     assert cluster.wallet(*clock, "+09:00", code=1)["code"] == "authority_rule", "own"
 

@@ -365,7 +365,7 @@ def test_the_start_of_a_rule_needs_an_offset_in_each_form(cluster):
         code, _, err = cluster.try_wallet(
             "naha", "set-hours", "--port=naha", "--open=24/7", "--from=" + start
         )
-        assert code == 2 and "your time or the port's" in err
+        assert code == 2 and "your time zone or the port's" in err
 
 
 def test_the_server_reads_a_schedule(cluster):

@@ -202,7 +202,7 @@ def test_a_key_ends_on_its_open_connections(closed, context):
 
     guest.park()
     until(ends_soon, 20, "the device gets an end")  # and no block follows
-    guest.is_refused("has ended")
+    guest.is_refused("has expired")
 
     new = closed.new_wallet("bob2")
     own.park()

@@ -185,7 +185,7 @@ def two_are_swapped(cluster, *names):
         cluster.try_script("restart", name)
         until(
             lambda name=name, other=other: (
-                f"has the votes of the node {other}, but this key is that of {name}"
+                f"has the votes of the node {other}, but this key belongs to {name}"
                 in cluster.log(name)
             ),
             20,

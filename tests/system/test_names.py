@@ -214,8 +214,8 @@ def times(cluster):
         (fixed, "+15日", 0, ""),
         (fixed, "2100", 2, "expected a time like"),
         (forward, "3:30", 0, f"means {tomorrow} 03:30:00 BBB"),
-        (forward, "2:30", 2, "the clocks here skip it"),
-        (back, "2:30", 2, "show this time twice"),
+        (forward, "2:30", 2, "this local time does not exist"),
+        (back, "2:30", 2, "this local time occurs twice"),
     ):
         says(cluster, "alice", code, words, "inquire", "naha", "--from", text, TZ=zone)
 

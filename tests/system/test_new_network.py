@@ -143,13 +143,13 @@ def test_protocol_version():
     for option, version in ("", 4), (" protocol-version=1", 1), (" protocol-version=3", 3):
         with folder() as base:
             printed = make(base, LIST.replace("islands", "islands" + option))[1]
-            assert ("cannot fly" in printed) == (version < newest), printed
+            assert ("cannot operate flights" in printed) == (version < newest), printed
             genesis = (base / "islands/genesis.zpl").read_text()
             assert f"protocol-version = {version}\n" in genesis, genesis
 
     with folder() as base:
         _, out, err = make(base, LIST.replace("islands", "islands protocol-version=2"), "--json")
-        assert "cannot fly" in err and "cannot fly" not in out, out + err
+        assert "cannot operate flights" in err and "cannot operate flights" not in out, out + err
 
 
 def test_default_quota():
@@ -182,7 +182,7 @@ def test_safe_defaults():
             _, out, err = make(base, text)
             good, _, bad = out.partition("It does not withstand")
             assert f"down: {down} of {nodes}" in good, out + err
-            assert ("One node that lies" in bad) == (faulty == 0), out
+            assert ("One node that is Byzantine" in bad) == (faulty == 0), out
             assert ("One misused" in bad) == (approvals == 1), out
             assert ("One more authority key" in bad) == (keys == approvals > 1), out
 
@@ -222,17 +222,17 @@ def mistakes(public, seed):
         ("node white h:65534", "5: h:65534: use a TCP port from 1 to"),
         ("node white 192.0.2.300", "5: 192.0.2.300: an IPv4 address has"),
         ("node white tcp://h:1", "5: tcp://h:1: expected HOST:PORT"),
-        ("node white ::", "5: ::: others must be able to connect"),
+        ("node white ::", "5: ::: other machines must be able to connect"),
         ("node white fe80::1", "5: fe80::1: a link-local address"),
         ("observer ../up", '5: "../up" is not a valid name'),
         ("observer desk on=/tmp", '5: "/tmp" is not a valid name'),
         ("observer -rf", '5: "-rf" is not a valid name'),
         ("observer desk tier=1", '5: "tier" is not expected'),
-        ("observer desk on=a on=b", "5: on= is here twice"),
+        ("observer desk on=a on=b", "5: on= appears twice"),
         ("observer\u3000desk", "5: character 9 is not plain ASCII"),
-        ("network other", "5: line 1 names the network already"),
+        ("network other", "5: line 1 already defines the network"),
         ("port p pads=A, B", "5: pads= has a wrong value"),
-        ("port p pads=A,A", "5: ports/p/pads/A: this is here twice"),
+        ("port p pads=A,A", "5: ports/p/pads/A: this entry appears twice"),
         ("port p pads=A at=91,0", "5: ports/p/latitude: expected degrees"),
         ("pad p at=1.00000,2.00000 elevation=5", "5: this line is incomplete"),
         ("pad p/A at=1.00000,2.00000", "5: elevation=: the pad's elevation is missing"),
@@ -246,14 +246,14 @@ def mistakes(public, seed):
         ("port p pads=A driver=simm", "5: driver= has a wrong value"),
         ("operator o tier=8", "5: operators/o/tier: expected"),
         (f"observer a key={public}\nobserver b key=a.pub", "6: line 5 has the same key"),
-        ("observer a key=a.key", "5: key= names a secret key"),
-        ("observer a key=seed", "5: key= names a secret key"),
+        ("observer a key=a.key", "5: key= refers to a secret key"),
+        ("observer a key=seed", "5: key= refers to a secret key"),
         ("observer a key=two", "5: key= needs one public key"),
-        ("observer a key=none.pub", "5: cannot read the file of key="),
-        ("observer a key=/dev/zero", "5: cannot read the file of key="),
+        ("observer a key=none.pub", "5: cannot read the file given as key="),
+        ("observer a key=/dev/zero", "5: cannot read the file given as key="),
         (f"observer a key={seed}", "5: key= is not a valid public key"),
         (f"observer a key={seed[1:]}", "5: key= needs one public key"),
-        (f"observer a key={seed}.", "5: cannot read the file of key="),
+        (f"observer a key={seed}.", "5: cannot read the file given as key="),
         (f"observer a {seed}", '5: "..." is not expected'),
         (f"node a {seed}", "5: this line is incomplete"),
         (seed, '5: "..." is unknown'),
@@ -262,7 +262,7 @@ def mistakes(public, seed):
     return [(LIST + lines, words) for lines, words in cases] + [
         (LIST.replace(old, new), words)
         for old, new, words in (
-            ("islands", "i max-faulty=1", "1: perch/max-faulty: 1 needs"),
+            ("islands", "i max-faulty=1", "1: perch/max-faulty: the value 1 needs"),
             ("islands", "i engine=bft", "1: the number of Byzantine"),
             ("islands", "i protocol-version=99", "1: perch/protocol-version"),
             ("islands", "i approvals=2", "1: perch/approvals: the authority"),

@@ -74,5 +74,7 @@ def test_a_height_above_the_chain_is_reported(cluster):
     for name, command in readers.items():
         cluster.start(name, *command)
     for name in readers:
-        until(lambda name=name: "block 9000 is wanted" in cluster.log(name), 20, f"{name} says so")
+        until(
+            lambda name=name: "block 9000 was requested" in cluster.log(name), 20, f"{name} says so"
+        )
         cluster.stop(name)

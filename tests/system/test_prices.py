@@ -181,12 +181,12 @@ def test_a_terminal_is_asked(cluster):
         assert code == 1 and "300 JPY" in out and "not agreed" in out, out
 
     code, out = on_terminal(cluster, b"y\n", lambda: set_price(cluster, "haneda", 10**11))
-    assert code == 1 and "has risen" in out and f"{10**11} JPY" in out, out
+    assert code == 1 and "has increased" in out and f"{10**11} JPY" in out, out
     set_price(cluster, "haneda", 300)
     code, out = on_terminal(
         cluster, b"y\n", lambda: cluster.wallet("haneda", "set-notice --port haneda --notice 30d")
     )
-    assert code == 1 and "has risen" in out and "720h ahead" in out, out
+    assert code == 1 and "has increased" in out and "720h ahead" in out, out
     code, out = on_terminal(cluster, b"y\n")
     assert code == 0 and "price at haneda: 300 JPY" in out, out
 

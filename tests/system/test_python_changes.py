@@ -101,7 +101,7 @@ def test_a_height_above_the_chain_is_reported(client, caplog, method):
     reader = threading.Thread(target=list, args=[stream])
     reader.start()
     try:
-        until(lambda: "block 9000 is wanted, but the newest" in caplog.text, 20, "the warning")
+        until(lambda: "block 9000 was requested, but the newest" in caplog.text, 20, "the warning")
     finally:
         stream.close()
         reader.join()
@@ -189,7 +189,7 @@ def test_a_booking_cannot_be_moved_to_a_port_that_lacks_it(cluster, client):
         stream = bob.changes()
         made = bob.reserve("naha", "A", next(STARTS), MINUTE)
         bob.cancel(made)  # so no timetable contradicts the lie
-        with pytest.raises(perch.Unproved, match="its block does not have"):
+        with pytest.raises(perch.Unproved, match="that is not in its block"):
             next(stream)
 
 
@@ -203,7 +203,7 @@ def test_a_change_cannot_be_moved_to_a_skipped_block(cluster, client):
         stream = client("alice", liar.option[1]).changes(port="naha")
         client("bob").reserve("haneda", "A", next(STARTS), MINUTE)
         displace(client("bob"), made)
-        with pytest.raises(perch.Unproved, match="its block does not have"):
+        with pytest.raises(perch.Unproved, match="that is not in its block"):
             next(stream)
 
 

@@ -170,7 +170,10 @@ def test_a_port_cannot_be_left_out(cluster, client):
                 port["name"] = port["name"].replace("kansai", "haneda")
 
     client("alice").reserve("kansai", "A", next(STARTS), MINUTE)
-    with LyingEvaluator(cluster, omits) as liar, pytest.raises(perch.Unproved, match="lacks one"):
+    with (
+        LyingEvaluator(cluster, omits) as liar,
+        pytest.raises(perch.Unproved, match="a port is missing"),
+    ):
         client("authority", liar.option[1]).changes()
 
 

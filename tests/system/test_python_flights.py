@@ -435,7 +435,7 @@ def test_the_end_of_a_flight_ends_its_wait(alice, port):
 
 def test_without_a_policy_a_landing_waits_for_its_own_pad(alice, port):
     landing, _ = port.approach()
-    with pytest.raises(perch.NoAnswer, match="may be open"):
+    with pytest.raises(perch.NoAnswer, match="may still be open"):
         alice.wait_for_clearance(landing, timeout=SECOND / 2)
     assert alice.reservation(landing).pad == "A"
 

@@ -126,7 +126,7 @@ def test_survivor_has_missed_a_change():
         cluster.script("restart", stays)
 
         code, text = reset(cluster, stays, "--yes", "--timeout", "20s")
-        assert code == 1 and "has missed a change" in text, text
+        assert code == 1 and "has missed a membership change" in text, text
         members.unlink()
         code, text = reset(cluster, stays, "--yes", "--timeout", "60s")
         assert code == 0 and members.exists(), text

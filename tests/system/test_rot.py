@@ -63,7 +63,7 @@ def rejoin(cluster, name):
     def agree():
         for node in cluster.status()["nodes"]:
             last_line = cluster.log(node["name"]).rstrip().rpartition("\n")[2]
-            if not node["up"] and "start again" in last_line:
+            if not node["up"] and "start it again" in last_line:
                 cluster.script("restart", node["name"])
         return cluster.agree()
 
@@ -105,5 +105,5 @@ def test_everything():
         cluster.script("restart", name)
         cluster.wait_agreement()
         logged = cluster.log(name)[before:]
-        assert "index" in logged and "the log rebuilds it" in logged, logged
+        assert "index" in logged and "from the block log" in logged, logged
         cluster.wallet("alice", f"status {made['id']} --node {name}")

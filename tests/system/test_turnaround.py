@@ -71,7 +71,7 @@ def the_advice_for_a_taken_stop_works(cluster):
     cluster.wallet("bob", f"reserve --port kansai --pad B --from {at('16:30')}", *CAP)
     onward = leg("JA3", "kansai 17:00 naha 17:15")
     code, _, err = cluster.try_wallet(*onward, *CAP)
-    assert code == 1 and "free for the whole stop" in err, err
+    assert code == 1 and "free for the whole turnaround" in err, err
 
     advice = split(err.rpartition("perch-wallet ")[2])
     pad = advice[advice.index("--pad") + 1]

@@ -77,7 +77,7 @@ def an_evaluator_keeps_its_chain(cluster):
     )
     assert code == 1 and "state of another chain" in err, (code, err)
     cluster.script("restart", "evaluator")
-    until(lambda: "goes on from height" in cluster.log("evaluator"), 30, "its state is kept")
+    until(lambda: "resuming from height" in cluster.log("evaluator"), 30, "its state is kept")
 
 
 def the_desk_keeps_to_the_first_chain(cluster):

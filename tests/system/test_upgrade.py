@@ -99,7 +99,7 @@ def test_left_behind():
         upgrade(cluster, "--height", height + 30)
         fourth.stop()
         fourth.start()
-        until(lambda: f"up to {LATER - 1}. This node stops at" in fourth.log(), 20, "it warns")
+        until(lambda: f"up to {LATER - 1}. This node will stop at" in fourth.log(), 20, "it warns")
         until(lambda: cluster.processes["fourth"].poll() == 1, 60, "it stops")
         assert f"stops before block {height + 30}" in fourth.log(), fourth.log()
         last = cluster.wallet("alice", "reserve --port naha --pad A --from +10m --for 1m")

@@ -59,7 +59,7 @@ def test_a_device_joins_changes_and_leaves(cluster):
     for text in request, f"{key}.{'0' * 128}.new":
         for more in [], ["--until", "never", "--label", "new"]:
             words = ("add-device", text, "--role", "book", *more)
-            assert "has joined already" in says(cluster, "alice", *words, code=1)
+            assert "is already enrolled" in says(cluster, "alice", *words, code=1)
 
     # A change keeps what it does not name.
     assert f"replaced: {key}  fly" in says(cluster, "alice", "add-device", label, "--role", "book")

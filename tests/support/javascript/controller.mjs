@@ -23,7 +23,7 @@ const awaitLog = (wanted) =>
 await awaitLog(/naha is ready/);
 assert.deepEqual(controller.tasks(), []);
 assert.throws(() => controller.stopPad("Z"), /naha has no pad 'Z'/);
-assert.throws(() => controller.clear({}), /no task/);
+assert.throws(() => controller.clear({}), /not a controller's task/);
 
 controller.hasWorkingPad = false;
 await awaitLog(/no pad is usable/);

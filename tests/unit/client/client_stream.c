@@ -354,7 +354,7 @@ TEST(a_height_above_the_chain)
 	await(PERCH_EVENT_STALLED);
 	assert_int_equal(net.event.err, PERCH_ERR_AHEAD);
 	assert_non_null(strstr(net.event.failure->text,
-		"block 4 is wanted, but the newest block is 2"));
+		"block 4 was requested, but the newest block is 2"));
 	add_blocks(2);
 	assert_block(4);
 }

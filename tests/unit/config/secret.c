@@ -47,8 +47,8 @@ TEST(a_secret_is_never_cut)
 			"1234567", NULL},
 		{"12345678", NULL, "longer than"},
 		{"12345\xe3\x83\x89\n", NULL, "longer than"},
-		{"\x9c\xd1\n\x07\xf3", NULL, "a line end"},
-		{"ab\rcd\n", NULL, "a line end"},
+		{"\x9c\xd1\n\x07\xf3", NULL, "a line break"},
+		{"ab\rcd\n", NULL, "a line break"},
 		{"caf\xe9\r\n", "caf\xe9", NULL},
 		{"\xff\xfe\n\x4e", NULL, "not UTF-8"},
 	};

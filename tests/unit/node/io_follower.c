@@ -485,7 +485,7 @@ TEST(a_node_that_all_ignore_says_so)
 {
 	start_follower();
 	io_peers_work(bench.io, clock_monotonic());
-	assert_warns_once(false, "none sends to it");
+	assert_warns_once(false, "receives nothing from them");
 }
 
 /* As if GENESIS.members had a later change that leaves this node out, and the

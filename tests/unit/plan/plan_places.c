@@ -442,7 +442,7 @@ TEST(the_lock_of_an_earlier_flight_is_in_the_way_only_of_a_take_off)
 	assert_non_null(locked_in_way(&port, "A", &next));
 }
 
-/* No port has seen either aircraft leave. */
+/* No port has reported either aircraft leave. */
 TEST(an_unseen_emergency_is_shown_the_share_of_its_operator)
 {
 	const struct perch_reservation *other[2];
@@ -464,7 +464,7 @@ TEST(an_unseen_emergency_is_shown_the_share_of_its_operator)
 		clear(TOWER, &own, PERCH_ARRIVAL), REFUSAL_UNSEEN_EMERGENCY);
 	make_list(ALICE);
 	assert_int_equal(list.places[0]->now, PLACE_LOCKED);
-	expect_remark(0, "No port has seen");
+	expect_remark(0, "No port has reported");
 }
 
 TEST(an_unseen_emergency_takes_no_slot_but_other_pads_come_first)

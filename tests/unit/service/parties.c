@@ -170,7 +170,7 @@ TEST(a_device_ends_without_a_block)
 	assert_true(is_valid(&phone(1)->key));
 	f->now++;
 	assert_false(add_keys());
-	assert_refused(&phone(1)->key, "ended");
+	assert_refused(&phone(1)->key, "expired");
 }
 
 TEST(the_bus_forgets_what_the_ledger_forgets)

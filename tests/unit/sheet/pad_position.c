@@ -38,9 +38,9 @@ TEST(forms_and_digits)
 		{"139.779834,35.549612", "swapped"},
 		{"0,0", "without a fix"},
 		{"0.000000,-0.000000", "without a fix"},
-		{"-49989.929,-4853.586", "no position"},
-		{"355496120,1397798340", "no position"},
-		{"35.549612", "no position"},
+		{"-49989.929,-4853.586", "not a valid position"},
+		{"355496120,1397798340", "not a valid position"},
+		{"35.549612", "not a valid position"},
 	};
 	struct perch_pad_position at;
 	char degrees[64];

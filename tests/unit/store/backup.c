@@ -383,7 +383,7 @@ static void must_refuse(const char *cause)
 
 	assert_int_equal(make(&first, &tip), ERR_EXISTS);
 	assert_non_null(strstr(why, cause));
-	assert_non_null(strstr(why, "name another directory"));
+	assert_non_null(strstr(why, "back up to another"));
 }
 
 /* Return the number of the file with the blocks 1 and 2 of the backup. */
@@ -525,7 +525,7 @@ TEST(a_node_that_has_lost_final_blocks)
 	must_refuse("but the node only up to 4");
 	for (uint64_t tip = 8; tip <= 10; tip++) {
 		fork_at(log, 4, tip);
-		must_refuse("other ones after 4");
+		must_refuse("different blocks after 4");
 	}
 	check_blocks(1, 9);
 	assert_true(is_held(9, 0));
@@ -556,7 +556,7 @@ TEST(a_restored_node_that_has_grown_again)
 	log = open_small();
 	block_log_settle_backup(log);
 	fork_at(log, 4, 9);
-	must_refuse("other ones after 4");
+	must_refuse("different blocks after 4");
 	assert_true(is_held(6, 0));
 	block_log_close(&log);
 }

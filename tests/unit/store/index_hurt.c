@@ -92,7 +92,7 @@ static void is_damaged(void)
 	struct index *index = NULL;
 
 	must(index_open(&index, top, why) == ERR_DAMAGED);
-	must(strstr(why, "the log rebuilds it"));
+	must(strstr(why, "rebuilt from the block log"));
 	must(index_throw_away(top, why) == ERR_OK);
 	must(index_open(&index, top, why) == ERR_OK);
 	must(index_applied(index) == 0 && find_tx(index, 1) == 0);

@@ -295,7 +295,7 @@ TEST(refused)
 	take_slot(&fixture.net.chain);
 	assert_out(RESERVE " --config %C", 1,
 		"refused: slot_taken: another reservation");
-	assert_has(fixture.out, "in the way: a  2026-01-31 17:30:00 JST "
+	assert_has(fixture.out, "conflicts with: a  2026-01-31 17:30:00 JST "
 				"(08:30:00Z)");
 	assert_has(fixture.out, "abcd0000000000000000000000000000");
 	assert_has(fixture.out, "free: a  2026-01-31 17:35:00 JST");
@@ -405,7 +405,7 @@ TEST(unknown)
 	/* 3 s suffice to connect, so the error is that no answer came. */
 	assert_err(RESERVE " --timeout 3s --config %C", 3,
 		"outcome unknown: timeout");
-	assert_has(fixture.err, "can still enter a block until ");
+	assert_has(fixture.err, "can still be included in a block until ");
 	assert_has(fixture.err, "perch-wallet status ");
 	assert_string_equal(fixture.out, "");
 	assert_out(RESERVE " --timeout 3s --json --config %C", 3,
@@ -439,7 +439,7 @@ TEST(in_no_block)
 		fixture.net.nodes[i].lacks_txs = true;
 	assert_err(RESERVE " --config %C", 3,
 		"the transaction is not in a block yet");
-	assert_has(fixture.err, "can still enter a block until ");
+	assert_has(fixture.err, "can still be included in a block until ");
 	fixture.net.chain.forced_time = perch_now() + 600000;
 	assert_out(RESERVE " --config %C", 1, "refused: expired");
 	assert_lacks(fixture.err, "until");
@@ -453,13 +453,13 @@ TEST(on_disk)
 	assert_int_equal(run(RESERVE " --wait received --config %C"), 0);
 	assert_has(fixture.err,
 		"a node has received the transaction; it is in no block yet");
-	assert_has(fixture.err, "can still enter a block until ");
+	assert_has(fixture.err, "can still be included in a block until ");
 	assert_out(RESERVE " --wait received --json --config %C", 0,
 		"\"valid_until\":");
 	assert_err(RESERVE " --timeout 3s --config %C", 3,
 		"a node has the transaction on disk, but it is in no block "
 		"yet");
-	assert_has(fixture.err, "can still enter a block until ");
+	assert_has(fixture.err, "can still be included in a block until ");
 	/* The ledger's time is after the end of its validity. */
 	fixture.net.chain.forced_time = perch_now() + 600000;
 	assert_out(RESERVE " --timeout 3s --config %C", 1, "refused: expired");
@@ -471,7 +471,7 @@ TEST(in_a_block_that_is_not_final)
 {
 	fixture.net.chain.not_final = 1;
 	assert_err(RESERVE " --timeout 3s --config %C", 3, "may be reverted");
-	assert_has(fixture.err, "can still enter a block until ");
+	assert_has(fixture.err, "can still be included in a block until ");
 	assert_out(RESERVE " --wait ordered --config %C", 0, "not final yet");
 	assert_null(strstr(fixture.out, "reserved"));
 }

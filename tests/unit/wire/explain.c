@@ -105,12 +105,12 @@ TEST(bytes_and_texts)
 	expect_text(envelope_of(MESSAGE_TIMETABLE_QUERY, view_of(timetable, 6)),
 		ERR_ENCODING,
 		"byte 3 of the body (timetable_query) is ff: `port` is not "
-		"UTF-8 there");
+		"UTF-8 at this byte");
 	memcpy(timetable, "\x92\xa4x\xe2\x80\x8b", 7);
 	expect_text(envelope_of(MESSAGE_TIMETABLE_QUERY, view_of(timetable, 7)),
 		ERR_TEXT,
 		"byte 3 of the body (timetable_query) is e2: write `port` "
-		"without U+200B, which cannot be seen");
+		"without U+200B, which is invisible");
 }
 
 /* Submit the transaction `pair`, whose second operation has one changed byte.

@@ -296,7 +296,7 @@ def test_names_what_it_cannot_use(cluster):
         "beside": (jwk(key, y=jwk(key)["x"]), "its key parameters"),
         "chain": ({"kty": "RSA", "x5c": ["AA"]}, "its key parameters"),
         "weak": (jwk(rsa.generate_private_key(65537, 1024)), "it is too short"),
-        "wraps": (jwk(key, key_ops=["wrapKey"]), "its use"),
+        "wraps": (jwk(key, key_ops=["wrapKey"]), "its field use"),
     }
     publish(
         service,
@@ -310,7 +310,7 @@ def test_names_what_it_cannot_use(cluster):
     logs(cluster, service, "the last 2 keys")
 
     for text, reason in (
-        (token("alice", key, headers={"kid": "wraps"}), "wraps of --jwt-keys: its use"),
+        (token("alice", key, headers={"kid": "wraps"}), "wraps of --jwt-keys: its field use"),
         (
             token("alice", key, headers={"kid": "other"}),
             "other of --jwt-keys: the file has no such key",
@@ -363,7 +363,7 @@ def test_one_key_is_suspended_and_replaced(cluster, service):
     for path in "/reserve/list", "/info/list":
         assert "suspended" in Caller(service, "alice").refused(403, "GET", path)
     bob_books()
-    logs(cluster, service, "connecting with that of " + airways.COMPANIES["bob"])
+    logs(cluster, service, "connecting with the key of " + airways.COMPANIES["bob"])
 
     cluster.wallet("authority", f"replace-key --party {old} --by", cluster.new_wallet("alice2"))
     cluster.wallet("authority", "set-party --set active --party", cluster.public_key("alice2"))

@@ -521,7 +521,7 @@ def link_swallows_packets(cluster):
         socket.create_connection(hole.getsockname()),
     ):
         try_pad(cluster, "cut-off", "--mqtt-broker", "mqtt://{}:{}".format(*hole.getsockname()))
-        until(lambda: "(it is silent)" in cluster.log("cut-off"), 20, "a new try")
+        until(lambda: "(no response to the keep-alive)" in cluster.log("cut-off"), 20, "a new try")
 
 
 def wrong_settings(cluster):

@@ -262,7 +262,7 @@ def keys_delay_around_another_company(cluster, board, rows):
     board.tab_to(SIGN)
     board.offers("Nothing was sent", "bob has kansai")
     board.tab_to("[name=plan]")
-    moved = board.sign("1 flight moves to another time.", f"in place of {rows[-1]['pad']}")
+    moved = board.sign("1 flight moves to another time.", f"instead of pad {rows[-1]['pad']}")
     assert shifts(rows, moved) == [0] * 78 + [60] * 2
     check_turnarounds(moved, MINUTE)
     return moved

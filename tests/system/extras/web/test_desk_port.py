@@ -737,7 +737,7 @@ def test_the_wallet_gives_names_and_numbers(cluster, web):
     port = ("register", "port", "--party", key, "--pads", "A", "--name")
     for words, text in (
         (["St. Mary's São Paulo (East)"], "--name St-Marys-Sao-Paulo-East, and"),
-        (["羽田"], f"--name port-{key[:6]}, and give the name for people with --display-name"),
+        (["羽田"], f"--name port-{key[:6]}, and give the display name with --display-name"),
         (["x", "--display-name", "羽" * 43], "129 bytes"),
         (["x", "--display-name", "a\u202eb"], "U+202E"),
         *((["x", "--telephone", wrong], "3 to 15") for wrong in ("12", "1+23", "1" * 16, "123x")),

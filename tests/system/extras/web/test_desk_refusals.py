@@ -27,4 +27,4 @@ def test_a_refused_move_uses_the_state_of_its_reservation():
         desk.press(".flight [name=move]")
         desk.has(".change [name=pad0] option:nth-child(2)")
         desk.enter(".change [name=pad0]", "B")
-        desk.sees(".change .obstacles", "the port has yet to report")
+        desk.sees(".change .obstacles", "the port has not yet reported")

@@ -12,6 +12,7 @@ import contextlib
 import http.server
 import itertools
 import math
+import re
 import subprocess
 import threading
 import urllib.request
@@ -279,12 +280,12 @@ def wrong_tiles_are_refused(cluster):
         return done.stderr
 
     for server in "a", "https://", "https://*", "https://{s}.a", "https://a; b", "https://a:":
-        assert "name one server" in refusal("--tiles", server + "/{z}/{x}/{y}")
+        assert "specify a single server" in refusal("--tiles", server + "/{z}/{x}/{y}")
     for path in "{z}/{x}", "{z}/{x}/{y}?{key}":
         assert "no other placeholder" in refusal("--tiles", "https://a/" + path)
     assert "512 bytes" in refusal("--tiles", f"https://{600 * 'a'}/")
     assert "needs --tiles-credit" in refusal("--tiles", "https://a/{z}/{x}/{y}")
-    assert "needs --tiles," in refusal("--tiles-credit", "Maps")
+    assert re.search("needs --tiles(?!-)", refusal("--tiles-credit", "Maps"))
 
 
 def ports_are_chosen_without_leaflet(cluster, driver):

@@ -246,7 +246,7 @@ def test_a_lying_planner(day, liar):
         ("books other flights", change(1, end=later)),
         ("changes the length", change(2, end=later)),
         ("cuts a landing short", shortens(last[1], 615)),
-        ("no proof shows", change(2, reservation=bytes(16))),
+        ("for which there is no proof", change(2, reservation=bytes(16))),
         ("changes another flight", shortens(other[1], 575)),
         ("changes another flight", shortens(early[1], 495)),
         ("another kind", add("cancel", reservation=bytes.fromhex(other[0]))),

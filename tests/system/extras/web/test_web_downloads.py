@@ -224,7 +224,7 @@ def a_silent_evaluator(cluster, port):
 
     cluster.script("stop", "evaluator")
     status, _, body = get(port, path)
-    assert status == 504 and b"check that it runs" in body, (status, body)
+    assert status == 504 and b"check that it is running" in body, (status, body)
 
 
 def test_web_downloads():

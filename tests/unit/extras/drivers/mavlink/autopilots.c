@@ -256,7 +256,7 @@ TEST(an_aborted_landing_gets_only_a_text)
 		assert_int_equal(driver()->abort(rig.device, 0), ERR_OK);
 
 		assert_non_null(strstr(log_of(SOON_MS),
-			status == 4 ? "break off" : "must land"));
+			status == 4 ? "abort the landing" : "must land"));
 		assert_int_equal(autopilot->warnings, status == 4);
 		finish();
 	}
@@ -511,7 +511,7 @@ TEST(a_heartbeat_that_is_cut_short)
 	roll_in(A);
 	set_silent(true);
 	rig_send(&rig, A, view_of(bytes, mavlink_write(bytes, &beat, NULL)));
-	assert_non_null(strstr(log_of(STEP_MS), "counts as armed"));
+	assert_non_null(strstr(log_of(STEP_MS), "is treated as armed"));
 	assert_true(read_pad(0).may_leave);
 	finish();
 }

@@ -367,9 +367,9 @@ TEST(each_fault_in_the_file_is_named)
 		{"JA07\n    key = two\n", "twice"},
 		{FIRST "JA02\n    key = one\n", "JA02: another aircraft has"},
 		{"A\n    listen = [::1]:9\nB\n    listen = [::1]:9\n",
-			"same port"},
-		{"A\n    listen = *:9\n", "add from"},
-		{"A\n    listen = 10.8.0.1:9\n", "add from"},
+			"same UDP port"},
+		{"A\n    listen = *:9\n", "or the setting from"},
+		{"A\n    listen = 10.8.0.1:9\n", "or the setting from"},
 		{"A\n    listen = *:9\n    from = 0.0.0.0\n", "from needs"},
 		{"A\n    from = 10.8.0.2\n", "nothing identifies"},
 	};
