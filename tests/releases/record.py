@@ -39,6 +39,24 @@ KOBE = 346_300_000, 1_352_200_000  # pad A, in 1e-7 degrees
 # ---- the ledger ----
 
 
+def listed(cluster, port, field):
+    """Return a field of a port's record, such as its stops."""
+    return cluster.try_json("alice", f"inquire {port}")[1].get(field)
+
+
+def restore_the_nodes(cluster):
+    """Restore all nodes from a backup, and override the stops that this causes."""
+    cluster.wallet("bob", "renew-calendar")
+    cluster.wait_agreement()
+    cluster.run_node(NODES[0], "backup", "first-backup")
+    cluster.restore([*NODES, LEAVES], "first-backup")
+    for port in PORTS[:3]:
+        for stop in until(lambda port=port: listed(cluster, port, "stops"), 30, "the stops"):
+            release = f"release-pad --port {port} --override --number {stop['number']} --pad"
+            for pad in stop["pads"]:
+                cluster.wallet(port, release, pad)
+
+
 def move(cluster, reservation, state):
     cluster.wallet("pilot", f"request-clearance {reservation}")
     until(
@@ -168,7 +186,9 @@ def change_the_nodes(cluster):
 
 
 def restrict_pads(cluster):
-    """Close two pads, one of them later, and stop a third."""
+    """Close two pads, one of them later. A person stops a third, and a button a fourth."""
+    fault(cluster, "kansai", "A", "stop", "2s")
+    until(lambda: listed(cluster, "kansai", "stops"), 20, "the button's stop")
     cluster.wallet("kansai", "close-pad --port kansai --pad C --from +5h --until +6h --reason ice")
     cluster.wallet("haneda", "close-pad --port haneda --pad B --until +8h --reason repairs")
     cluster.wallet("gate", "stop-pad --port haneda --pad A --reason 'a person is on the pad'")
@@ -195,6 +215,7 @@ def switch_off_on_a_pad(cluster):
     cluster.start("kobe", BIN / "perch-controller", "--json", "--config", cluster.conf("kobe"))
     with contextlib.closing(Copter(7, KOBE, [port])):
         until(lambda: list(Path("keys/kobe.pads").glob("claim*")), 30, "the stored claim")
+    until(lambda: cluster.log_rows("kobe", event="final", op="report_doubt"), 60, "the doubt")
 
 
 def book_through_the_airway(cluster):
@@ -278,6 +299,7 @@ def press_a_button_offline(cluster):
 
 def live(cluster):
     """Give a network a history, and stop it. Return the content of answers.json."""
+    restore_the_nodes(cluster)
     start_notifier(cluster)
     questions = [write_default_genesis(), *book_at_a_price(cluster), fly(cluster, "raft")]
     questions += [*fill_accounts(cluster), *begin_day(cluster)]
@@ -301,7 +323,7 @@ def live(cluster):
     height = cluster.chains(NODES[0])[0]["final_height"]
     until(lambda: has_height(height), 20, "the evaluator has all blocks")
     cluster.run_node(NODES[0], "backup", "backup")
-    answers = [[words, ask(*words)] for words in questions]
+    answers = [[words, ask(*words, restored=True)] for words in questions]
     assert cluster.chains(NODES[0])[0]["final_height"] == height, "a late block; try again"
 
     cluster.stop("notify")
@@ -310,6 +332,7 @@ def live(cluster):
     cluster.script("down")
     return {
         "height": height,
+        "restored": True,
         "answers": answers,
         "airway": airway,
         "landing": landing,

@@ -14,16 +14,19 @@ def try_program(name, *words):
     return run(f"{BIN}/perch-{name}", *words)
 
 
-def program(name, *words):
+def program(name, *words, wanted=0):
     code, out, err = try_program(name, *words)
-    assert code == 0, f"perch-{name} {words} ends with {code}: {out}{err}"
+    assert code == wanted, f"perch-{name} {words} ends with {code}: {out}{err}"
     return out
 
 
-def ask(*words):
-    """Return the lines of the wallet's answer: objects, or those of a CSV."""
-    out = program("wallet", *words, "--config", "wallets/alice.conf").removeprefix("\ufeff")
-    return [line if "--csv" in words else json.loads(line) for line in out.splitlines()]
+def ask(*words, restored=False):
+    """Return the lines of the wallet's answer: objects, or those of a CSV. If the ledger has
+    recorded a restore, an export must report the gap with its exit code."""
+    wanted = 3 if restored and "--csv" in words else 0
+    out = program("wallet", *words, "--config", "wallets/alice.conf", wanted=wanted)
+    lines = out.removeprefix("\ufeff").splitlines()
+    return [line if "--csv" in words else json.loads(line) for line in lines]
 
 
 def has_height(height):

@@ -28,6 +28,10 @@ from kept_networks import MESSAGES, PASSPHRASE, RELEASES, ask, has_height, progr
 from lines import Lines
 
 VERSION_3 = RELEASES / "2.0.0-rc.1.tar.xz"
+# These archives also have the data of the controllers, the notifier and the airway.
+with_services = pytest.mark.parametrize(
+    "archive", [VERSION_3, RELEASES / "2.0.0.tar.xz"], ids=lambda path: path.name
+)
 MAY_DIFFER = ("text", "as_of", "as_of_time")  # a sentence; the newest block
 
 
@@ -101,7 +105,7 @@ def is_granted(who, words):
 
 def gives_the_old_answers(then):
     for words, old in then["answers"]:
-        new = ask(*words)
+        new = ask(*words, restored=then.get("restored"))
         assert keeps(new, old), f"{words}: {new}, not {old}"
     (booked,) = ask(*split("reserve --port haneda --pad A --from +20d --max-price 1000JPY --json"))
     assert booked["height"] > then["height"], booked
@@ -109,6 +113,8 @@ def gives_the_old_answers(then):
 
 def raise_the_version():
     """Follow "Raise the protocol version" in run/docs/operating/upgrade.md."""
+    if version_in_force() == 4:
+        return
     for port in "haneda", "kansai", "naha":
         (listed,) = ask("inquire", port, "--json")
         for one in listed["reservations"]:
@@ -176,6 +182,10 @@ def test_backups(archive):
         for name in names:
             shutil.copytree("backup", "data/" + name)
         with running(then, "restore"):
+            if version_in_force() >= 4:
+                # The restore has stopped all pads, ended a clearance, and added a gap to exports.
+                changed = {"inquire", "--csv", then["landing"]}
+                then["answers"] = [each for each in then["answers"] if changed.isdisjoint(each[0])]
             gives_the_old_answers(then)
             raise_the_version()
             # The nodes were restored, which version 4 records.
@@ -204,8 +214,9 @@ def test_upgrade_from_release_1(release):
 
 @pytest.mark.namespace
 @pytest.mark.extras
-def test_controller_data():
-    with unpacked(VERSION_3) as then, running(then), contextlib.ExitStack() as stack:
+@with_services
+def test_controller_data(archive):
+    with unpacked(archive) as then, running(then), contextlib.ExitStack() as stack:
         assert ask("inquire", "naha", "--json")[0]["locks"]
 
         # The command deletes the open order, so it gets a copy.
@@ -223,8 +234,11 @@ def test_controller_data():
         raise_the_version()
 
         # The button was pressed while the nodes were down.
-        stops = until(lambda: ask("inquire", "kansai", "--json")[0]["stops"], 30, "the stop")
-        assert [stop["pads"] for stop in stops] == [["B"]]
+        def stopped_pads():
+            return [stop["pads"] for stop in ask("inquire", "kansai", "--json")[0]["stops"]]
+
+        until(lambda: ["B"] in stopped_pads(), 30, "the stop")
+        assert stopped_pads() == ([["B"]] if archive == VERSION_3 else [["A"], ["B"]])
 
         # The aircraft on pad A was switched off.
         wait_row(kobe, event="pad", pad="B", **{"is": "empty"})
@@ -235,10 +249,11 @@ def test_controller_data():
 
 @pytest.mark.namespace
 @pytest.mark.extras
-def test_queue_of_the_notifier():
+@with_services
+def test_queue_of_the_notifier(archive):
     """It delivers the stored messages, and continues without a gap."""
     notify = split("notify --port haneda --data data/notify --json")
-    with unpacked(VERSION_3) as then, running(then):
+    with unpacked(archive) as then, running(then):
         with start("wallet", "wallets/alice.conf", *notify) as printed:
             assert is_granted("gate", "release-pad --port haneda --pad A")
             wait_row(printed, event="released")
@@ -251,8 +266,9 @@ def test_queue_of_the_notifier():
 
 @pytest.mark.separate("ci needs=airway")
 @pytest.mark.namespace
-def test_database_of_the_airway():
-    with unpacked(VERSION_3) as then, running(then), contextlib.ExitStack() as stack:
+@with_services
+def test_database_of_the_airway(archive):
+    with unpacked(archive) as then, running(then), contextlib.ExitStack() as stack:
         os.chmod("keys/airway.jwk", 0o600)  # the changelog has this step
         stack.enter_context(start("airway", "conf/airway.conf"))
         airway = then["airway"]
