@@ -62,6 +62,7 @@ def test_the_search_finds_each_kind_of_reference(tmp_path):
         until(lambda: guide in search(page, "キャンセル")[:5], 60, "an English guide")
 
         for words, address in (
+            ("list of error codes", "reference/errors.html"),
             ("divert", "extras/web/board.html"),
             ("予約", "tutorials/dispatcher.ja.html"),
             ("slot_taken", "reference/refusals.html"),

@@ -114,7 +114,7 @@
         titled.has(pageOf(section)) ? PAGE_TITLE_RATING : 0,
       ),
     );
-    return {ratings, rarity: rarityOf(all)};
+    return {ratings, rarity: rarityOf(all), titled};
   };
 
   /** Return the sections that have one of the words, the best one first. */
@@ -132,7 +132,12 @@
       const coverage = present.length / words.length;
       // A code like slot_taken leads to its own entry, although that is generated.
       const isEntry = words[0].includes("_") && section.title === words[0];
-      const weight = isEntry ? 1 : WEIGHTS[section.kind];
+      // So does a query for a generated page's title, such as "error codes".
+      const isNamed =
+        section.kind === "generated" &&
+        !section.location.includes("#") &&
+        byWord.filter(({titled}) => titled.has(section.location)).length > 1;
+      const weight = isEntry || isNamed ? 1 : WEIGHTS[section.kind];
       const language =
         isJapanese && section.location.includes(".ja.")
           ? JAPANESE_PAGE_WEIGHT
