@@ -278,7 +278,8 @@ addSentences({
       : say("Something has landed on {0}.", signedWhere(op)),
     op.identified > 0 &&
       say(
-        "You vouch that it is this aircraft. Its pilot can then no longer ask to land.",
+        "You confirm that this aircraft is the one on the pad. Its pilot " +
+          "can then no longer request a landing.",
       ),
     ...lockSentences(op),
     say(LATE_MOVEMENT),
