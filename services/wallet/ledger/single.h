@@ -2,8 +2,12 @@
  * `amend` and `cancel`.
  *
  * These commands print the ledger's own receipt, also for a refusal, and agree
- * to each price as quote.h does. If no evaluator answers, or the planner does
- * not take the request, they send their bare operation.
+ * to each price as quote.h does.
+ *
+ * If no evaluator answers, or the planner does not take the request, there is
+ * no plan. `cancel` then sends its bare operation. So do the other commands,
+ * with two exceptions: a booking that searches for a time fails, and `amend`
+ * and a booking with --aircraft normally fail unless --carried-away is given.
  */
 #ifndef PERCH_WALLET_LEDGER_SINGLE_H
 #define PERCH_WALLET_LEDGER_SINGLE_H
