@@ -16,6 +16,23 @@ static bool is_informed(const struct monitor *monitor)
 	return perch_has_honest(monitor->client, up);
 }
 
+/* The first node that responds to a new server may lag behind the others. So
+ * wait briefly until each node has sent its status, or is known to be down. */
+static bool awaits_nodes(
+	struct freshness *freshness, const struct model *model, time_ms now)
+{
+	if (freshness->informed_at == 0)
+		freshness->informed_at = now;
+	if (now - freshness->informed_at >= FIRST_STATUS_MS)
+		return false;
+
+	for (size_t i = 0; i < model->node_count; i++) {
+		if (model->nodes[i].liveness == LIVENESS_UNKNOWN)
+			return true;
+	}
+	return false;
+}
+
 /* Blocks come a moment after the nodes' reports about them. So note a height
  * and its time, and wait until the state has reached it. */
 void freshness_update(
@@ -28,7 +45,8 @@ void freshness_update(
 
 	if (quorum.up < quorum.needed)
 		freshness->without_quorum_at = now;
-	if (!is_informed(monitor))
+	if (!is_informed(monitor) ||
+		awaits_nodes(freshness, &monitor->model, now))
 		return;
 	if (height >= final)
 		freshness->fresh_at = now;

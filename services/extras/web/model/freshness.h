@@ -4,13 +4,17 @@
 
 #include "monitor/monitor.h"
 
-enum { FRESH_S = 10 }; /* an older state is unhealthy */
+enum {
+	FRESH_S = 10,           /* an older state is unhealthy */
+	FIRST_STATUS_MS = 2000, /* how long a new server waits for a node */
+};
 
 /* The state had all final blocks at the time `fresh_at`, 0: never. It has them
  * again when it reaches the height `wanted`. */
 struct freshness {
 	time_ms fresh_at, wanted_at;
 	uint64_t wanted;
+	time_ms informed_at; /* when the first nodes reported; 0: not yet */
 	/* The last time when too few voters were up to make a block final. The
 	 * running nodes may then have lacked blocks themselves. */
 	time_ms without_quorum_at;

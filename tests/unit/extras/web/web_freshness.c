@@ -39,7 +39,8 @@ TEST(a_learner_does_not_confirm_freshness)
 	net.learners = 1 << 1;
 	open_monitor();
 
-	nodes[0].liveness = nodes[1].liveness = LIVENESS_UP;
+	for (size_t i = 0; i < FAKE_NODES; i++)
+		nodes[i].liveness = i < 2 ? LIVENESS_UP : LIVENESS_DOWN;
 	freshness_update(&freshness, &monitor);
 	assert_int_equal(freshness.fresh_at, 0);
 
@@ -78,6 +79,21 @@ TEST(a_new_server_is_behind_until_it_has_the_final_blocks)
 	assert_true(is_behind(FAKE_NODES, 1000, 500));
 	assert_true(is_behind(FAKE_NODES, 1002, 999));
 	assert_false(is_behind(FAKE_NODES, 1003, 1000));
+}
+
+TEST(a_new_server_waits_briefly_for_the_status_of_all_nodes)
+{
+	struct observed_node *first = monitor.model.nodes;
+
+	open_monitor();
+	first->liveness = LIVENESS_UP;
+	first->chains[0].height = first->chains[0].final_height = own_height;
+	freshness_update(&freshness, &monitor);
+	assert_true(freshness_is_behind(&freshness, &monitor));
+
+	freshness.informed_at -= FIRST_STATUS_MS;
+	freshness_update(&freshness, &monitor);
+	assert_false(freshness_is_behind(&freshness, &monitor));
 }
 
 /* The nodes of a new network report the height 0 until their first block. */
