@@ -125,7 +125,7 @@ def test_checks_the_evaluators():
         evaluator_of(cluster, "1.0.12") as old_one,
         evaluator_of(cluster, "1.10.0") as later_one,
         evaluator_of(cluster, "1.2.0-rc.1") as previous,
-        evaluator_of(cluster, "2.0.0-rc.1") as candidate,
+        evaluator_of(cluster, "2.0.0-rc.2") as candidate,
         evaluator_of(cluster, "2.0.0") as final,
     ):
         old, later = old_one.option[1], later_one.option[1]
@@ -144,7 +144,7 @@ def test_checks_the_evaluators():
         row = plan(3, [present, previous.option[1]], code=1)
         assert "old release 1.2.0-rc.1" in row["text"] and row["text"].count("tcp://") == 1, row
         row = plan(4, [present, candidate.option[1], final.option[1]], code=1)
-        assert "old release 2.0.0-rc.1" in row["text"] and row["text"].count("tcp://") == 1, row
+        assert "old release 2.0.0-rc.2" in row["text"] and row["text"].count("tcp://") == 1, row
         assert cluster.status()["protocol"]["planned"] == 0
 
         plan(2, [present, later], "--height", 1000)
