@@ -103,9 +103,19 @@ def is_granted(who, words):
     return try_program("wallet", *split(words), *options)[0] == 0
 
 
-def gives_the_old_answers(then):
+def without_new_restore(rows, old, then):
+    """Leave out the stops and the gap that a restore of the archive's backup adds."""
+    for row in rows:
+        if isinstance(row, dict) and "stops" in row:
+            row["stops"] = [stop for stop in row["stops"] if stop["since"] < 1000 * then["time"]]
+    return [row for row in rows if "a restore may have lost" not in row or row in old]
+
+
+def gives_the_old_answers(then, is_backup=False):
     for words, old in then["answers"]:
         new = ask(*words, restored=then.get("restored"))
+        if is_backup:
+            new = without_new_restore(new, old, then)
         assert keeps(new, old), f"{words}: {new}, not {old}"
     (booked,) = ask(*split("reserve --port haneda --pad A --from +20d --max-price 1000JPY --json"))
     assert booked["height"] > then["height"], booked
@@ -183,10 +193,10 @@ def test_backups(archive):
             shutil.copytree("backup", "data/" + name)
         with running(then, "restore"):
             if version_in_force() >= 4:
-                # The restore has stopped all pads, ended a clearance, and added a gap to exports.
-                changed = {"inquire", "--csv", then["landing"]}
+                # The restore's stop has ended the clearance of a landing at naha.
+                changed = {"naha", then["landing"]}
                 then["answers"] = [each for each in then["answers"] if changed.isdisjoint(each[0])]
-            gives_the_old_answers(then)
+            gives_the_old_answers(then, is_backup=True)
             raise_the_version()
             # The nodes were restored, which version 4 records.
             until(lambda: ask("inquire", "naha", "--json")[0]["stops"], 20, "the stops")
