@@ -352,6 +352,20 @@ def test_lose_nodes():
     metrics_while_nodes_fail()
 
 
+def test_before_the_first_block():
+    """A node of a new network reports the height 0, which is no state to serve."""
+    with Cluster(nodes=2) as cluster:
+        name = cluster.json["nodes"][0]["name"]
+        cluster.script("kill", "all")
+        shutil.rmtree(cluster.dir / "data" / name)
+        cluster.run_node(name, "init")
+        cluster.script("restart", name)
+        web = Web(cluster)
+        until(lambda: web.samples().get("perch_voters_up{}") == 1, 20, "the node is up")
+        assert web.get("/api/v1/ports")[0] == 503
+        assert web.reasons() == ["behind", "quorum"]
+
+
 def test_scattered():
     """All nodes run, but none reaches another one. Nothing becomes final, and
     everybody is told so, although no transaction waits."""
