@@ -179,16 +179,16 @@ def prefixes(cluster):
     other = reserve(cluster, f"{slot} {DAY}T08:00Z")
     for index, words, typed, line in (
         (2, twin, twin, {"reservation": bytes.fromhex(twin)}),
-        (0, "proves", twin, {"reservation": bytes.fromhex(twin)}),
+        (0, "ledger's proof", twin, {"reservation": bytes.fromhex(twin)}),
         (
             0,
-            "proves",
+            "ledger's proof",
             other["reservation"],
             {"reservation": bytes.fromhex(other["reservation"]), "start": other["start"]},
         ),
     ):
         with with_log(lambda lines, i=index, line=line: lines[i].update(line)) as evaluator:
-            code = 3 if words == "proves" else 1
+            code = 3 if words == "ledger's proof" else 1
             text = says(cluster, "bob", code, words, "cancel", typed[:8], *evaluator.option)
         assert "transaction" not in text
 

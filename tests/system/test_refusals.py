@@ -53,7 +53,7 @@ CONSTANTS = {
     "position_taken": "PAD_TO_PAD_CM_MIN PAD_TO_FOREIGN_PAD_CM "
     "PAD_TO_FOREIGN_PORT_CM PORT_TO_FOREIGN_PORT_CM",
 }
-NO_LIMITS = re.compile(r"version \d|weight 1|plus 1|WGS 84|\+81 [\d-]+")
+NO_LIMITS = re.compile(r"version \d|weight 1|plus 1|as 0 and 1|WGS 84|\+81 [\d-]+")
 
 
 @pytest.fixture(scope="module")

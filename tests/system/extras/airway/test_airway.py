@@ -720,7 +720,7 @@ def test_nobody_starves_another(service):
 def test_wrong_settings(cluster, service):
     for words, fix in (
         (["--company", "carol"], "OPERATOR_ID=alice.key"),
-        (["--company", f"carol={cluster.dir}/keys/bob.key"], "own"),
+        (["--company", f"carol={cluster.dir}/keys/bob.key"], "a unique key"),
         (["--owner", "carol"], "--company"),
         (["--user", "ann=carol"], "USER=ID"),
         (["--user", "dave=dave"], "once"),
