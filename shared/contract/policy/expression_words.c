@@ -43,7 +43,7 @@ const struct field_kind field_kinds[FIELD_COUNT] = {
 	[FIELD_GAP] = {"gap", 0, 1440,
 		"minutes to the nearest window of the pad group, rounded down"},
 	[FIELD_WEEK_HOURS] = {"week_hours", 1, MANY,
-		"operator's booked hours here this week, incl. these, rounded "
+		"operator's hours here this week, with this window, rounded "
 		"up"},
 	[FIELD_WIND] = {"wind", 0, 200, "wind in m/s, rounded up"},
 	[FIELD_GUST] = {"gust", 0, 200, "gusts in m/s, rounded up"},
