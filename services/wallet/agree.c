@@ -361,10 +361,10 @@ struct result proposal_send(struct wallet *wallet, struct perch_tx *tx)
 		with.blocks = estimate_blocks(wallet, &with.height);
 	const struct perch_proposals *all = ask_proposals(wallet);
 	if (all == NULL) {
-		print_op(wallet_localize(
-				 wallet, "No evaluator returned the list of "
-					 "proposals, so all keys must give "
-					 "exactly the same times and heights:"),
+		print_op(wallet_localize(wallet,
+				 "No evaluator returned the list of "
+				 "proposals, so all keys must give "
+				 "exactly the same times and heights:"),
 			tx);
 		return first;
 	}
@@ -398,10 +398,10 @@ struct result proposal_send(struct wallet *wallet, struct perch_tx *tx)
 		*tx = other;
 		first = wallet_send(wallet, tx);
 	}
-	print_op(wallet_localize(
-			 wallet, "The other keys must sign before the ledger "
-				 "reaches this height. If they need more time, "
-				 "give a greater height:"),
+	print_op(wallet_localize(wallet,
+			 "The other keys must sign before the ledger "
+			 "reaches this height. If they need more time, "
+			 "give a greater height:"),
 		tx);
 	return first;
 }

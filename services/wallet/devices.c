@@ -18,9 +18,9 @@ int devices_read(struct wallet *wallet, const struct perch_key *key,
 	if (event.type != PERCH_EVENT_PARTY)
 		return wallet_print_failure(wallet, &event);
 	if (!event.party->has_party)
-		return wallet_print_not_found(
-			wallet, "no party has this key; a manager can add it "
-				"as a device with `perch-wallet add-device`");
+		return wallet_print_not_found(wallet,
+			"no party has this key; a manager can add it "
+			"as a device with `perch-wallet add-device`");
 
 	*out = event.party;
 	return EXIT_GRANTED;

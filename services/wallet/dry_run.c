@@ -48,9 +48,9 @@ static void print_summary(const struct wallet *wallet, struct json *json,
 			"`lead` and the weather are unknown for existing "
 			"reservations, so the rule may refuse more of them."));
 	if ((change->fields & (FIELDS_TRAFFIC | FIELD_BIT(WEEK_HOURS))) != 0)
-		puts(wallet_localize(
-			wallet, "Each reservation was checked as if it had "
-				"been the last to be booked."));
+		puts(wallet_localize(wallet,
+			"Each reservation was checked as if it had "
+			"been the last to be booked."));
 }
 
 int policy_try(struct wallet *wallet, const struct clause_change *change)

@@ -52,10 +52,10 @@ int gaps_print_error(const struct wallet *wallet, const char *why,
 		count > 0 && gaps[count - 1].is_restore
 			? wallet_localize(wallet,
 				  "Compare that period with your own records")
-			: wallet_localize(
-				  wallet, "Ask another evaluator, or have the "
-					  "missing blocks added from a backup "
-					  "with `perch-evaluator --fill`"));
+			: wallet_localize(wallet,
+				  "Ask another evaluator, or have the "
+				  "missing blocks added from a backup "
+				  "with `perch-evaluator --fill`"));
 	return wallet_print_error(wallet, EXIT_UNKNOWN, OLD_BLOCKS, text);
 }
 

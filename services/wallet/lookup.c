@@ -36,9 +36,9 @@ static int print_not_found(const struct wallet *wallet, int64_t since,
 			"no reservation has this id; see `perch-wallet "
 			"history`");
 	return gaps_print_error(wallet,
-		wallet_localize(
-			wallet, "not found, but the reservation may be in "
-				"blocks that the evaluator does not have"),
+		wallet_localize(wallet,
+			"not found, but the reservation may be in "
+			"blocks that the evaluator does not have"),
 		gaps, gap_count);
 }
 
@@ -54,10 +54,10 @@ int lookup_print_not_found(
 int lookup_print_unanswered(const struct wallet *wallet)
 {
 	return wallet_print_error(wallet, EXIT_UNKNOWN, "interrupted",
-		wallet_localize(
-			wallet, "the command was interrupted, or the evaluator "
-				"returned no up-to-date response; nothing was "
-				"sent, so run it again"));
+		wallet_localize(wallet,
+			"the command was interrupted, or the evaluator "
+			"returned no up-to-date response; nothing was "
+			"sent, so run it again"));
 }
 
 const struct perch_transition *history_next(

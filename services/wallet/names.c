@@ -455,10 +455,10 @@ static bool hint_party(const struct wallet *wallet)
 	if (strcmp(wallet->command->name, "register-aircraft") == 0 &&
 		typed(wallet, "party")[0] == '\0') {
 		snprintf(hint, sizeof(hint), "%s",
-			wallet_localize(
-				wallet, ". With a device's key, this command "
-					"needs the evaluator, or --party with "
-					"the company's own key"));
+			wallet_localize(wallet,
+				". With a device's key, this command "
+				"needs the evaluator, or --party with "
+				"the company's own key"));
 		return true;
 	}
 
@@ -508,10 +508,10 @@ static bool hint_own_key(const struct wallet *wallet)
 			? wallet_localize(wallet,
 				  "this device was removed at %s; "
 				  "join again with a new key")
-			: wallet_localize(
-				  wallet, "this device expired at %s; a "
-					  "manager can extend it with "
-					  "`perch-wallet add-device --until`"),
+			: wallet_localize(wallet,
+				  "this device expired at %s; a "
+				  "manager can extend it with "
+				  "`perch-wallet add-device --until`"),
 		wallet_format_time(when, key->until));
 	return true;
 }
@@ -678,10 +678,10 @@ static _Noreturn void refuse_point(struct wallet *wallet, const char *name)
 	}
 
 	fprintf(stderr, "%s: %s: %s%s\n", wallet->program, name,
-		wallet_localize(
-			wallet, "this is not a valid public key; copy it again "
-				"from `perch-wallet key show FILE`, and never "
-				"use the seed of a key file"),
+		wallet_localize(wallet,
+			"this is not a valid public key; copy it again "
+			"from `perch-wallet key show FILE`, and never "
+			"use the seed of a key file"),
 		slip);
 	exit(EXIT_USAGE);
 }

@@ -146,10 +146,10 @@ int own_list_read(struct own_list *self, struct wallet *wallet,
 		return wallet_print_call_error(wallet);
 
 	snprintf(text, sizeof(text),
-		wallet_localize(
-			wallet, "%s: no evaluator resolved this id prefix in "
-				"time, so nothing was sent; give the whole id "
-				"of 32 digits, which needs no lookup"),
+		wallet_localize(wallet,
+			"%s: no evaluator resolved this id prefix in "
+			"time, so nothing was sent; give the whole id "
+			"of 32 digits, which needs no lookup"),
 		prefix);
 	return wallet_print_error(wallet, EXIT_UNKNOWN, "whole_id", text);
 }

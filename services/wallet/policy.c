@@ -188,10 +188,10 @@ static void warn(const struct wallet *wallet, const struct perch_policy *policy,
 {
 	if ((change->fields & (FIELD_SET(CLASS, MASS) | FIELD_BIT(MOVEMENT))) !=
 		0)
-		fputs(wallet_localize(
-			      wallet, "This expression uses movement, class or "
-				      "mass, so requests that do not state the "
-				      "value can be refused.\n"),
+		fputs(wallet_localize(wallet,
+			      "This expression uses movement, class or "
+			      "mass, so requests that do not state the "
+			      "value can be refused.\n"),
 			stderr);
 
 	if (!policy->has_local_time &&

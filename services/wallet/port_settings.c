@@ -37,10 +37,10 @@ static bool accept_location(const struct wallet *wallet,
 	}
 
 	fprintf(stderr,
-		wallet_localize(
-			wallet, "This transaction also signs the location that "
-				"%s has set: %.4f,%.4f. If the location is "
-				"wrong, correct it with `set-port --at`.\n"),
+		wallet_localize(wallet,
+			"This transaction also signs the location that "
+			"%s has set: %.4f,%.4f. If the location is "
+			"wrong, correct it with `set-port --at`.\n"),
 		port, (double)op.latitude / 1e7 - 90,
 		(double)op.longitude / 1e7 - 180);
 	return true;

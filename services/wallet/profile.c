@@ -160,10 +160,10 @@ void profile_check_name(const struct wallet *wallet, const char *kind,
 			key->bytes[0], key->bytes[1], key->bytes[2]);
 	snprintf(why, sizeof(why),
 		has_display_name
-			? wallet_localize(
-				  wallet, "names are 1 to 32 letters, digits, "
-					  "_ or -; try --name %s, and give the "
-					  "display name with --display-name")
+			? wallet_localize(wallet,
+				  "names are 1 to 32 letters, digits, "
+				  "_ or -; try --name %s, and give the "
+				  "display name with --display-name")
 			: wallet_localize(wallet,
 				  "names are 1 to 32 letters, digits, _ or -; "
 				  "try --name %s"),
@@ -240,10 +240,10 @@ int profile_change(struct wallet *wallet, const char *port,
 	if (!wallet_has_evaluator(wallet) || !wallet_catch_up(wallet) ||
 		!ask_present(wallet, port, party, out))
 		return wallet_print_error(wallet, EXIT_UNKNOWN, "no_answer",
-			wallet_localize(
-				wallet, "nothing was sent: no evaluator "
-					"returned the current values; give "
-					"both --display-name and --telephone"));
+			wallet_localize(wallet,
+				"nothing was sent: no evaluator "
+				"returned the current values; give "
+				"both --display-name and --telephone"));
 	profile_read(wallet, out);
 	return EXIT_GRANTED;
 }

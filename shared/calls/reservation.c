@@ -64,9 +64,9 @@ bool transitions_read(struct asking *asking, const struct perch_id *id,
 
 		if (out->count > CHANGES_MAX ||
 			(out->count > 0 && call_is_late(asking->call)))
-			return asking_postpone(
-				asking, "its history is too long, or was not "
-					"downloaded in time");
+			return asking_postpone(asking,
+				"its history is too long, or was not "
+				"downloaded in time");
 		if (!asking_await(asking,
 			    perch_history(asking->call->client, id, NULL, NULL,
 				    after, &request),

@@ -101,8 +101,8 @@ const char *aircraft_id_advice(enum err err, bool japanese)
 		return po_text(japanese,
 			"an aircraft's id has at most 32 letters and digits; "
 			"give its registration mark or serial number");
-	return po_text(
-		japanese, "an aircraft's id may contain only the letters A to "
-			  "Z and digits; give its serial number, or its "
-			  "registration mark, like JU1234567890");
+	return po_text(japanese,
+		"an aircraft's id may contain only the letters A to "
+		"Z and digits; give its serial number, or its "
+		"registration mark, like JU1234567890");
 }

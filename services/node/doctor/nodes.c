@@ -358,10 +358,10 @@ void doctor_check_leader(struct diagnosis *diagnosis)
 			  (role == FOLLOWER || role == CANDIDATE);
 	}
 	if (diagnosis->faults == 0 && elects && !leads)
-		doctor_fault(
-			diagnosis, "there is no leader, so no block can become "
-				   "final. If this persists, run perch-node "
-				   "doctor on the other machines, too");
+		doctor_fault(diagnosis,
+			"there is no leader, so no block can become "
+			"final. If this persists, run perch-node "
+			"doctor on the other machines, too");
 }
 
 /* ---- all checks ---- */

@@ -93,14 +93,14 @@ static int submit(struct wallet *wallet, struct perch_tx *tx,
 {
 	struct result result = wallet_send(wallet, tx);
 	if (strcmp(result.reason, "malformed") == 0)
-		result.text = wallet_localize(
-			wallet, "this party has no such role; an operator's "
-				"device can have manage, book or fly, and a "
-				"port's device manage, control or wired");
+		result.text = wallet_localize(wallet,
+			"this party has no such role; an operator's "
+			"device can have manage, book or fly, and a "
+			"port's device manage, control or wired");
 	if (strcmp(result.reason, "exists") == 0)
-		result.text = wallet_localize(
-			wallet, "this key is already enrolled; to change one "
-				"of your devices, give its key or label");
+		result.text = wallet_localize(wallet,
+			"this key is already enrolled; to change one "
+			"of your devices, give its key or label");
 	if (result.exit_code == EXIT_GRANTED && !wallet->json)
 		device_print(wallet, "", device);
 	return wallet_finish(wallet, tx, &result);

@@ -117,10 +117,10 @@ static bool preview(struct wallet *wallet, const struct perch_tx *tx)
 	if (ended + moved == 0)
 		return false;
 	fprintf(stderr,
-		wallet_localize(
-			wallet, "Without --until, the closure also covers all "
-				"later days. Reservations permanently revoked: "
-				"at least %u. Moved: at least %u.\n"),
+		wallet_localize(wallet,
+			"Without --until, the closure also covers all "
+			"later days. Reservations permanently revoked: "
+			"at least %u. Moved: at least %u.\n"),
 		ended, moved);
 	return true;
 }
@@ -138,9 +138,9 @@ static enum user_answer ask(struct wallet *wallet, const struct perch_tx *tx)
 	if (preview(wallet, tx)) {
 		tcflush(STDIN_FILENO, TCIFLUSH);
 		fprintf(stderr,
-			wallet_localize(
-				wallet, "Close indefinitely? No answer within "
-					"%d s means yes. [Y/n] "),
+			wallet_localize(wallet,
+				"Close indefinitely? No answer within "
+				"%d s means yes. [Y/n] "),
 			ANSWER_S);
 		poll(inputs, 2, ANSWER_S * 1000);
 		if (inputs[0].revents == 0 ||

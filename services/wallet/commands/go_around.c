@@ -150,10 +150,10 @@ static void explain(struct wallet *wallet, const struct perch_place *op,
 	const struct perch_outcome *granted)
 {
 	if (granted->state == PERCH_CONTINGENT)
-		wallet->granted = wallet_localize(
-			wallet, "the landing is aborted, and has no window; "
-				"request a clearance for this pad, or choose "
-				"another pad from `perch-wallet places`");
+		wallet->granted = wallet_localize(wallet,
+			"the landing is aborted, and has no window; "
+			"request a clearance for this pad, or choose "
+			"another pad from `perch-wallet places`");
 
 	if (op->port != NULL &&
 		(granted->end < op->end || granted->start < op->start ||

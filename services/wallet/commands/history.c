@@ -51,9 +51,9 @@ static int print_transitions(
 		puts(history.since == 1
 				? wallet_localize(wallet,
 					  "no reservation has changed yet")
-				: wallet_localize(
-					  wallet, "the evaluator has no record "
-						  "of any change"));
+				: wallet_localize(wallet,
+					  "the evaluator has no record "
+					  "of any change"));
 
 	if (code == EXIT_GRANTED)
 		gaps_warn(wallet, history.event.history->gaps,

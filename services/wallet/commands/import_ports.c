@@ -533,10 +533,10 @@ static void warn_of_cell(const struct import *import, size_t column,
 	if (import->sheet.cells[column][0] == '\0')
 		return;
 	snprintf(text, sizeof(text),
-		wallet_localize(
-			import->wallet, "%s: the registered port has \"%s\", "
-					"which is left unchanged; correct the "
-					"cell, or change the port with `%s`"),
+		wallet_localize(import->wallet,
+			"%s: the registered port has \"%s\", "
+			"which is left unchanged; correct the "
+			"cell, or change the port with `%s`"),
 		columns[column].heading, registered, command);
 	import_warn(import, text);
 }

@@ -234,10 +234,10 @@ static int print_aircraft(struct wallet *wallet, const char *serial)
 			owner->has_party ? owner->name
 					 : wallet_localize(wallet, "free"),
 			owner->has_party && !owner->registered
-				? wallet_localize(
-					  wallet, " (has reservations for this "
-						  "aircraft, but has not "
-						  "registered it)")
+				? wallet_localize(wallet,
+					  " (has reservations for this "
+					  "aircraft, but has not "
+					  "registered it)")
 				: "");
 		if (owner->mass > 0)
 			printf(wallet_localize(wallet, "  class %u, %u g\n"),

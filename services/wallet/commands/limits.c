@@ -83,10 +83,10 @@ static void print_text(
 
 	for (size_t i = 0; i < wallet->network->node_count; i++) {
 		if (report->memory_short[i] > 0)
-			printf(wallet_localize(
-				       wallet, "%s has too little memory for "
-					       "these limits; its log shows "
-					       "how much it needs\n"),
+			printf(wallet_localize(wallet,
+				       "%s has too little memory for "
+				       "these limits; its log shows "
+				       "how much it needs\n"),
 				wallet->network->nodes[i].name);
 	}
 }

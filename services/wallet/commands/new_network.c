@@ -74,10 +74,10 @@ static bool read_public_key(struct new_network *job, struct roster_entry *entry)
 
 	job->roster.line = entry->line;
 	return roster_refuse(&job->roster,
-		wallet_localize(
-			job->wallet, "cannot read the file given as key= (%s); "
-				     "put it beside the list, or write the 64 "
-				     "hex digits of the public key"),
+		wallet_localize(job->wallet,
+			"cannot read the file given as key= (%s); "
+			"put it beside the list, or write the 64 "
+			"hex digits of the public key"),
 		strerror(error));
 }
 

@@ -27,10 +27,10 @@ static void print_proposal(const struct wallet *wallet,
 	for (size_t i = 0; i < proposal->ops_count; i++)
 		printf("  %s\n", text_of(text, &proposal->ops[i]));
 	if (proposal->op_count == 0)
-		puts(wallet_localize(
-			wallet, "  the evaluator does not have the block with "
-				"this proposal's operations; ask the holder of "
-				"a key that has approved it"));
+		puts(wallet_localize(wallet,
+			"  the evaluator does not have the block with "
+			"this proposal's operations; ask the holder of "
+			"a key that has approved it"));
 	else if (proposal->ops_count < proposal->op_count)
 		printf(wallet_localize(wallet, "  and %zu more operations\n"),
 			proposal->op_count - proposal->ops_count);
@@ -101,9 +101,9 @@ static void print_all(
 	}
 
 	if (all->waiting_count == 0)
-		printf(wallet_localize(
-			       wallet, "no proposal is pending; approvals "
-				       "required for a change: %u\n"),
+		printf(wallet_localize(wallet,
+			       "no proposal is pending; approvals "
+			       "required for a change: %u\n"),
 			all->needed);
 	for (size_t i = 0; i < all->waiting_count; i++)
 		print_proposal(wallet, &all->waiting[i], all->needed);

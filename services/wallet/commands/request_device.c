@@ -71,11 +71,11 @@ static int run_command(struct wallet *wallet)
 	if (picture == NULL)
 		(void)qr_output_text(wallet, NULL, text);
 	fprintf(stderr, "%s\n",
-		wallet_localize(
-			wallet, "Give this request to a manager, who confirms "
-				"it on the booking desk or with `perch-wallet "
-				"add-device`. The request contains no secret. "
-				"The whole network can read the label."));
+		wallet_localize(wallet,
+			"Give this request to a manager, who confirms "
+			"it on the booking desk or with `perch-wallet "
+			"add-device`. The request contains no secret. "
+			"The whole network can read the label."));
 	device_print_fingerprint(wallet, &request.device);
 	puts(text);
 	return EXIT_GRANTED;

@@ -32,10 +32,10 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	 * away. */
 	if (is_seen && (seen.flags & PERCH_EMERGENCY) != 0)
 		fprintf(stderr,
-			wallet_localize(
-				wallet, "The emergency is still in force. If "
-					"its aircraft is not coming, run: "
-					"perch-wallet end-emergency %s\n"),
+			wallet_localize(wallet,
+				"The emergency is still in force. If "
+				"its aircraft is not coming, run: "
+				"perch-wallet end-emergency %s\n"),
 			wallet_with_settings(wallet, wallet->options.args[0]));
 
 	/* The stop must hold even if the contingent window is over already. */

@@ -43,9 +43,9 @@ static void announce(struct wallet *wallet, unsigned engine, uint64_t height)
 	wallet->granted = text;
 	if (height == 0) {
 		snprintf(text, sizeof(text),
-			wallet_localize(
-				wallet, "no change is planned any more; the "
-					"engine %s stays in use"),
+			wallet_localize(wallet,
+				"no change is planned any more; the "
+				"engine %s stays in use"),
 			engine_name(engine));
 		return;
 	}

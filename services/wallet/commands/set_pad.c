@@ -59,9 +59,9 @@ static void fit_port(struct wallet *wallet, struct perch_tx *tx,
 		const char *why = pad_position_check(at, &location);
 
 		fprintf(stderr,
-			wallet_localize(
-				wallet, "This position is %.0f m from the "
-					"location of %s, %.7f,%.7f.\n"),
+			wallet_localize(wallet,
+				"This position is %.0f m from the "
+				"location of %s, %.7f,%.7f.\n"),
 			pad_position_distance(at, &location), port,
 			location.latitude, location.longitude);
 		if (why != NULL)

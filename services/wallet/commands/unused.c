@@ -24,9 +24,9 @@ static int read_lock(struct wallet *wallet, struct perch_lock *out,
 		return code;
 
 	if (out->number == 0)
-		return wallet_print_not_found(
-			wallet, "this pad has no lock; `perch-wallet inquire "
-				"PORT` shows the locks of the other pads");
+		return wallet_print_not_found(wallet,
+			"this pad has no lock; `perch-wallet inquire "
+			"PORT` shows the locks of the other pads");
 	wallet->granted = out->movement == PERCH_ARRIVAL
 				  ? NULL
 				  : wallet_localize(wallet,

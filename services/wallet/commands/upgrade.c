@@ -256,11 +256,11 @@ static int submit(struct wallet *wallet, struct perch_tx *tx)
 		return wallet_finish(wallet, tx, &result);
 
 	int code = wallet_print_error(wallet, EXIT_REFUSED, "not_planned",
-		wallet_localize(
-			wallet, "nothing was cancelled: no upgrade is planned, "
-				"so the new version may already be in force. "
-				"Check protocol_version in `perch-observer "
-				"--status --json`"));
+		wallet_localize(wallet,
+			"nothing was cancelled: no upgrade is planned, "
+			"so the new version may already be in force. "
+			"Check protocol_version in `perch-observer "
+			"--status --json`"));
 	return wallet_close(wallet, code);
 }
 

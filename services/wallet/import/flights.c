@@ -128,10 +128,10 @@ static void print_quotes(const struct flight_import *self, size_t flight)
 	fflush(stdout);
 	if (is_held)
 		import_warn(&self->import,
-			wallet_localize(
-				wallet, "this flight gets only a provisional "
-					"reservation; `confirm` it after the "
-					"import, or it expires"));
+			wallet_localize(wallet,
+				"this flight gets only a provisional "
+				"reservation; `confirm` it after the "
+				"import, or it expires"));
 }
 
 static void print_planned(
@@ -205,9 +205,9 @@ static void print_totals(const struct flight_import *self)
 			wallet_json_print(&json);
 		if (is_read && sum->more != planning->cost.sums[i].more)
 			fprintf(out,
-				wallet_localize(
-					wallet, "Price of all new flights and "
-						"their turnarounds: %llu %s\n"),
+				wallet_localize(wallet,
+					"Price of all new flights and "
+					"their turnarounds: %llu %s\n"),
 				(unsigned long long)sum->more, sum->currency);
 	}
 

@@ -81,9 +81,9 @@ static struct result unanswered(const struct wallet *wallet)
 {
 	return (struct result){.exit_code = EXIT_UNKNOWN,
 		.reason = "interrupted",
-		.text = wallet_localize(
-			wallet, "the command was interrupted, or the evaluator "
-				"returned no up-to-date response"),
+		.text = wallet_localize(wallet,
+			"the command was interrupted, or the evaluator "
+			"returned no up-to-date response"),
 		.not_sent = true};
 }
 
@@ -91,10 +91,10 @@ static struct result price_has_risen(const struct wallet *wallet)
 {
 	return (struct result){.exit_code = EXIT_REFUSED,
 		.reason = "price",
-		.text = wallet_localize(
-			wallet, "the price or the notice period has increased "
-				"since the quote; if you agree to the new "
-				"terms, run the command again"),
+		.text = wallet_localize(wallet,
+			"the price or the notice period has increased "
+			"since the quote; if you agree to the new "
+			"terms, run the command again"),
 		.not_sent = true};
 }
 

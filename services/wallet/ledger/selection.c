@@ -83,10 +83,10 @@ static int print_quota(
 	char text[400];
 
 	snprintf(text, sizeof(text),
-		wallet_localize(
-			wallet, "your quota is %lld pad-hours, and these "
-				"flights need a quota of %lld; the authority "
-				"can raise it with `set-party --quota`"),
+		wallet_localize(wallet,
+			"your quota is %lld pad-hours, and these "
+			"flights need a quota of %lld; the authority "
+			"can raise it with `set-party --quota`"),
 		need->quota, need->needed);
 	return wallet_print_error(wallet, EXIT_REFUSED, "quota", text);
 }

@@ -48,11 +48,11 @@ static int refuse_unplanned(const struct planning *planning)
 	if (code != EXIT_GRANTED || planning->request.is_carried)
 		return code;
 	return wallet_print_error(wallet, EXIT_UNKNOWN, "no_evaluator",
-		wallet_localize(
-			wallet, "no evaluator returned the aircraft's other "
-				"legs, so nothing was sent; try again, or give "
-				"--carried-away to skip the check of the pad "
-				"and reserve no turnaround"));
+		wallet_localize(wallet,
+			"no evaluator returned the aircraft's other "
+			"legs, so nothing was sent; try again, or give "
+			"--carried-away to skip the check of the pad "
+			"and reserve no turnaround"));
 }
 
 static void print_notes(const struct planning *planning)

@@ -103,11 +103,11 @@ static int refuse_flight(
 	char text[600];
 
 	snprintf(text, sizeof(text),
-		wallet_localize(
-			wallet, "aircraft %s may be in the air, and needs the "
-				"port %s; repeat the command after its "
-				"landing, or call its pilot and have each "
-				"authority key run set-party with --force"),
+		wallet_localize(wallet,
+			"aircraft %s may be in the air, and needs the "
+			"port %s; repeat the command after its "
+			"landing, or call its pilot and have each "
+			"authority key run set-party with --force"),
 		flight->aircraft, flight->port);
 	return wallet_print_error(wallet, EXIT_REFUSED, "airborne", text);
 }

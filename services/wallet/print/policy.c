@@ -21,18 +21,18 @@ static const char *fix_for(const struct wallet *wallet, const char *field)
 		return wallet_localize(wallet,
 			"state it with `reserve --movement`, or use `pair`");
 	if (strcmp(field, "class") == 0 || strcmp(field, "mass") == 0)
-		return wallet_localize(
-			wallet, "register the aircraft with `perch-wallet "
-				"register-aircraft SERIAL --class N --mass "
-				"MASS`, and then give it as --aircraft");
+		return wallet_localize(wallet,
+			"register the aircraft with `perch-wallet "
+			"register-aircraft SERIAL --class N --mass "
+			"MASS`, and then give it as --aircraft");
 	if (strcmp(field, "holiday") == 0)
-		return wallet_localize(
-			wallet, "the holidays of that year are missing; ask "
-				"the port to add them");
+		return wallet_localize(wallet,
+			"the holidays of that year are missing; ask "
+			"the port to add them");
 	if (strcmp(field, "result") == 0)
-		return wallet_localize(
-			wallet, "the expression divides by zero, or its result "
-				"is too large; report this to the port");
+		return wallet_localize(wallet,
+			"the expression divides by zero, or its result "
+			"is too large; report this to the port");
 	return wallet_localize(wallet, "the port must report the weather");
 }
 

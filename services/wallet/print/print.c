@@ -560,10 +560,10 @@ static const char *missing_text(
 		return text;
 	}
 	if (tx_status->since == 0)
-		return wallet_localize(
-			wallet, "no responding node has this transaction, and "
-				"none reports whether it has all old blocks; "
-				"try again later");
+		return wallet_localize(wallet,
+			"no responding node has this transaction, and "
+			"none reports whether it has all old blocks; "
+			"try again later");
 	snprintf(text, sizeof(text),
 		wallet_localize(wallet,
 			"no responding node has blocks from before %s, and no "

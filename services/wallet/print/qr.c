@@ -93,10 +93,10 @@ static int draw_if_it_fits(
 		return EXIT_GRANTED;
 	}
 	snprintf(text, sizeof(text),
-		wallet_localize(
-			wallet, "the QR code needs %d columns and %d rows, and "
-				"this terminal has %d and %d; choose a smaller "
-				"font, or save an image: --qr FILE.png"),
+		wallet_localize(wallet,
+			"the QR code needs %d columns and %d rows, and "
+			"this terminal has %d and %d; choose a smaller "
+			"font, or save an image: --qr FILE.png"),
 		columns, rows, size.ws_col, size.ws_row);
 	return print_refusal(wallet, text);
 }

@@ -90,10 +90,10 @@ const char *wallet_failure_text(const struct wallet *wallet, enum perch_err err,
 	if (!wallet->japanese || whole != failure->text)
 		return whole;
 	if (strcmp(failure->code, OLD_BLOCKS) == 0)
-		return wallet_localize(
-			wallet, "the transaction is in the ledger, but no "
-				"responding node has its block; try again when "
-				"a node that keeps old blocks is up");
+		return wallet_localize(wallet,
+			"the transaction is in the ledger, but no "
+			"responding node has its block; try again when "
+			"a node that keeps old blocks is up");
 
 	/* A server says why a key or a transaction is not valid, perhaps after
 	 * its name.
@@ -118,9 +118,9 @@ const char *wallet_error_text(
 	static struct perch_failure failure;
 
 	if (error->kind == PERCH_UNPROVED && strcmp(error->code, "root") == 0)
-		return wallet_localize(
-			wallet, "the evaluator's response does not match the "
-				"ledger's proof; do not use the response");
+		return wallet_localize(wallet,
+			"the evaluator's response does not match the "
+			"ledger's proof; do not use the response");
 	if (error->err == PERCH_OK)
 		return wallet->japanese ? error->text_ja : error->text;
 

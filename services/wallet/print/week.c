@@ -104,8 +104,8 @@ void policy_print_week(const struct wallet *wallet,
 
 	for (size_t i = 0; i < week->pads_count; i++)
 		print_pad(wallet, policy, week, &week->pads[i]);
-	puts(wallet_localize(
-		wallet, "These times are for tier 0. Rules about the aircraft, "
-			"the traffic or the weather can still refuse a request "
-			"during these times."));
+	puts(wallet_localize(wallet,
+		"These times are for tier 0. Rules about the aircraft, "
+		"the traffic or the weather can still refuse a request "
+		"during these times."));
 }

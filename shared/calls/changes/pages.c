@@ -50,7 +50,7 @@ static bool ask_page(struct asking *asking, const struct tracker *tracker,
 				"not_found",
 				"the evaluator lacks the changes up to block "
 				"%" PRIu64 "; begin after that block, or use "
-					   "another evaluator",
+				"another evaluator",
 				last);
 	}
 	return true;
@@ -100,9 +100,9 @@ static bool read_entries(struct history_place *self, struct asking *asking,
 			(repeated > 0 && !is_same_entry(page->transitions,
 						 &self->last))) {
 			self->evaluator = -1;
-			return asking_postpone(
-				asking, "the sequence numbers of its history "
-					"have changed");
+			return asking_postpone(asking,
+				"the sequence numbers of its history "
+				"have changed");
 		}
 
 		if (!take_page(self, asking, page, repeated, entries))

@@ -146,10 +146,10 @@ static void take(struct airway *airway, const struct broker_message *received,
 	}
 
 	if (read.observed > clock_wall() + AHEAD_MS)
-		log_warn(
-			"telemetry", "ignored a message, except for its "
-				     "warnings, because its observationTime is "
-				     "in the future; correct the port's clock");
+		log_warn("telemetry",
+			"ignored a message, except for its "
+			"warnings, because its observationTime is "
+			"in the future; correct the port's clock");
 	keep(object_in(airway->weather, read.port), &read);
 }
 
