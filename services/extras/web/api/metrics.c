@@ -447,8 +447,11 @@ static void put_network(FILE *out, const struct web *web)
 		(double)quorum.needed);
 
 	put_single(out, "perch_stalled_seconds", "gauge",
-		"Seconds without a new final block during which transactions "
-		"have been waiting at more than max-faulty voters.",
+		"Seconds for which no block has become final although "
+		"transactions are pending. The time counts only while more "
+		"than `max-faulty` voters have pending transactions. The "
+		"setting `max-faulty` is the number of faulty nodes that the "
+		"network tolerates.",
 		(double)monitor->model.stalled_ms / 1000);
 	put_single(out, "perch_contradictions_total", "counter",
 		"Contradictions between final blocks or state roots. Always 0 "
@@ -460,8 +463,10 @@ static void put_network(FILE *out, const struct web *web)
 		"Always 0 if all is well.",
 		monitor->violations);
 	put_single(out, "perch_ledger_ahead_seconds", "gauge",
-		"Seconds by which the ledger's time is ahead of the clock, if "
-		"transactions expire because of it. Always 0 if all is well.",
+		"Seconds by which the ledger's time is ahead of perch-web's "
+		"clock. A difference of up to 15 s is reported as 0. A larger "
+		"difference can make new transactions expire. Always 0 if all "
+		"is well.",
 		(double)model_ahead(&monitor->model, clock_wall()) / 1000);
 	put_single(out, "perch_replay_cache_full_ratio", "gauge",
 		"Used fraction of the ledger's replay cache, 0 to 1. Reported "
@@ -504,8 +509,10 @@ static void put_evaluators(FILE *out, const struct web *web)
 {
 	static const struct family families[] = {
 		{"perch_evaluator_current", "gauge",
-			"1 if the evaluator answers and has the blocks that "
-			"were final some seconds ago, otherwise 0."},
+			"1 if the evaluator responds and is up to date, "
+			"otherwise 0. The evaluator is checked every 5 s, and "
+			"is up to date if it has all blocks that perch-web had "
+			"at the previous check."},
 		{"perch_evaluator_disk_free_bytes", "gauge",
 			"Free bytes on the disk of the evaluator's data "
 			"directory."},
@@ -575,8 +582,12 @@ static void put_readiness(
 	FILE *out, const struct port_numbers *ports, size_t count)
 {
 	static const struct family unready = {"perch_port_unready", "gauge",
-		"1 for each port that cannot land an aircraft. The label cause "
-		"is silent, ledger, clock, key, disk, pads, waiting or other."};
+		"1 for each port that cannot land an aircraft. The label "
+		"`cause` gives the state of the port's controller: `silent` "
+		"(no heartbeat), `ledger` (no current timetable), `clock` "
+		"(wrong clock), `key` (not permitted to clear aircraft), "
+		"`disk` (cannot write to its disk), `pads` (no working pad), "
+		"`waiting` (not in service yet) or `other` (another fault)."};
 	static const struct family all = {"perch_ports", "gauge",
 		"Number of ports, by readiness: ready, one of the causes of "
 		"perch_port_unready, or unknown. The readiness is unknown if a "
