@@ -339,7 +339,7 @@ def test_mavlink_address_changes():
     aircraft still gets messages when the address that it called is gone: one
     of them may be a go-around."""
     with mavlink_at("late") as log:
-        until(lambda: "does not have [2001:db9::2]" in log(), 10, "a warning")
+        until(lambda: "does not have the address [2001:db9::2]" in log(), 10, "a warning")
         change_address("add", "2001:db9::2")
         with aircraft("2001:db8::5", "2001:db9::2") as link:
             until(lambda: is_answered(link), 10, "an answer at the new address")
