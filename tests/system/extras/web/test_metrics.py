@@ -361,7 +361,7 @@ def test_before_the_first_block():
         cluster.run_node(name, "init")
         cluster.script("restart", name)
         web = Web(cluster)
-        until(lambda: web.samples().get("perch_voters_up{}") == 1, 20, "the node is up")
+        until(lambda: web.nodes("down") and web.nodes("alone"), 20, "both nodes are known")
         assert web.get("/api/v1/ports")[0] == 503
         assert web.reasons() == ["behind", "quorum"]
 
