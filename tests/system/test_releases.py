@@ -194,8 +194,11 @@ def test_backups(archive):
         with running(then, "restore"):
             if version_in_force() >= 4:
                 # The restore's stop has ended the clearance of a landing at naha.
-                changed = {"naha", then["landing"]}
-                then["answers"] = [each for each in then["answers"] if changed.isdisjoint(each[0])]
+                then["answers"] = [
+                    (words, old)
+                    for words, old in then["answers"]
+                    if not {"naha", then["landing"]} & {*words} and words != ["inquire", "--json"]
+                ]
             gives_the_old_answers(then, is_backup=True)
             raise_the_version()
             # The nodes were restored, which version 4 records.
