@@ -246,7 +246,7 @@ def a_slow_link_stays_green(tab, relay, row):
     tab.run("tones.length = 0")
     tab.clear(tab.ask(row["reservation"]))
     tab.shows("cleared")
-    until(lambda: set(GREEN) <= set(tab.run("return tones")), 20, "green has sounded")
+    tab.sounds(GREEN)
     tab.fault(hang="v1/flights/")  # only pushed messages confirm it
     begin = now_ms()
 

@@ -32,14 +32,20 @@ const isFlightOpen = () =>
   Boolean(document.querySelector("#view-pilot:not([hidden]) #verdict"));
 
 /**
- * While a flight is open, its pilot hears no setback of another flight. In the air,
- * the pilot's view has its own signal.
+ * While a flight is open, its pilot hears no setback of another flight. The pilot's
+ * view signals a setback in the air and the loss of a clearance itself. The list can
+ * learn of that loss later, and its signal would then follow the next green one.
  * @param {Flight} flight
  */
-const isAudible = (flight) =>
-  !isFlightOpen() ||
-  (!hitLeg(flight).airborne &&
-    flight.legs.some(({reservation}) => location.hash.includes(reservation)));
+function isAudible(flight) {
+  if (!isFlightOpen()) return true;
+  const {airborne, setback} = hitLeg(flight);
+  return (
+    !airborne &&
+    setback.from !== "cleared" &&
+    flight.legs.some(({reservation}) => location.hash.includes(reservation))
+  );
+}
 
 /**
  * @param {Flight} flight
