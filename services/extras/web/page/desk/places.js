@@ -107,7 +107,7 @@ addSentences({
       : say("If that slot is not free, you keep your present one."),
     op.price_max > 0
       ? say(
-          "It costs {0} more, or at most what the booking permits.",
+          "You pay at most {0} more, unless the booking already permits a higher price.",
           amount(op.price_max, op.currency),
         )
       : say("It costs no more than the booking permits."),
