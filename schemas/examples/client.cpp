@@ -129,8 +129,9 @@ static void reserve(const vector<string> &arguments)
 		6, "client.cpp", vector<string>{}, network, me.key)));
 	must(std::get<3>(hello) == network && std::get<4>(hello) == node,
 		"this is another network or node");
-	auto [name, status_key, release] =
-		unpack<string, bytes, string>(me.ask(STATUS_QUERY, pack(0)));
+	auto [name, status_key, release, role, term, leader, chains] =
+		unpack<string, bytes, string, int, uint64_t, bytes, vector<tuple<int>>>(
+			me.ask(STATUS_QUERY, pack(0)));
 
 	string aircraft = hex(random(16)); // a pseudonym, in capitals
 	for (char &c : aircraft) c = char(toupper(c));
@@ -147,7 +148,7 @@ static void reserve(const vector<string> &arguments)
 
 	auto [wallet, id, status, chain, height, index, block, receipt] =
 		unpack<bytes, bytes, int, int, uint64_t, int, bytes, bytes>(me.ask(SUBMIT,
-			pack(0, me.envelope(TX, tx, signature), 2)));
+			pack(std::get<0>(chains.at(0)), me.envelope(TX, tx, signature), 2)));
 	must(status == FINAL, "the outcome is not known yet");
 	auto [hash, refusal, operations] =
 		unpack<bytes, int, vector<tuple<int, bytes, bytes>>>(receipt);

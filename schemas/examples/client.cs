@@ -160,6 +160,7 @@ static class Client {
 		var hello = Ask(HELLO, 6, "client.cs", new object[] { }, network, key);
 		Must(Same(hello[3], network) && Same(hello[4], node), "this is another network or node");
 		var status = Ask(STATUS_QUERY, 0);
+		var chain = Convert.ToInt32(((object[])((object[])status[6])[0])[0]);
 
 		var aircraft = Hex(Random(16)).ToUpperInvariant(); // a pseudonym
 		var reserve = Pack("haneda", "A", start, start + 300000, aircraft, 0, 0, 0, 0, "", "", NONE, NONE,
@@ -169,7 +170,7 @@ static class Client {
 		var signed = Encoding.ASCII.GetBytes("perch/1/tx\0").Concat(network).Concat(tx).ToArray();
 		var signature = Fill(64, data => crypto_sign_detached(
 			data, IntPtr.Zero, signed, (ulong)signed.Length, secret));
-		var reply = Ask(SUBMIT, 0, Envelope(TX, tx, signature), 2);
+		var reply = Ask(SUBMIT, chain, Envelope(TX, tx, signature), 2);
 
 		Must(Convert.ToInt32(reply[2]) == FINAL, "the outcome is not known yet");
 		var receipt = Unpack(reply[7]);

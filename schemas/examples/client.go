@@ -162,6 +162,7 @@ func main() {
 	must(server[3] == string(network) && server[4] == string(node),
 		"this is another network or node")
 	status := ask(statusQuery, 0)
+	chain := status[6].(array)[0].(array)[0]
 
 	aircraft := fmt.Sprintf("%X", random(16)) // a pseudonym
 	flight := pack("haneda", "A", start, start+300000, aircraft,
@@ -170,7 +171,7 @@ func main() {
 	body := pack(random(16), []byte(key), time.Now().UnixMilli()+60000, 0,
 		array{array{reserve, flight}})
 	signature := ed25519.Sign(secret, []byte("perch/1/tx\x00"+string(network)+string(body)))
-	reply := ask(submit, 0, envelope(tx, body, signature), 2)
+	reply := ask(submit, chain, envelope(tx, body, signature), 2)
 
 	must(reply[2] == final, "the outcome is not known yet")
 	receipt, hash := unpack(reply[7]), blake2b.Sum256(body)

@@ -144,6 +144,7 @@ class Client {
 		must(Arrays.equals(bytes(hello.get(3)), network) && Arrays.equals(bytes(hello.get(4)), node),
 			"this is another network or node");
 		ArrayValue status = ask(STATUS_QUERY, 0);
+		long chain = number(status.get(6).asArrayValue().get(0).asArrayValue().get(0));
 
 		String aircraft = hex.withUpperCase().formatHex(random(16)); // a pseudonym
 		byte[] reserve = pack("haneda", "A", start, start + 300000, aircraft,
@@ -157,7 +158,7 @@ class Client {
 		byte[] signature = new byte[64], hash = new byte[32];
 		SODIUM.crypto_sign_detached(signature, null, signed, signed.length, secret);
 		SODIUM.crypto_generichash(hash, 32, tx, tx.length, null, 0);
-		ArrayValue reply = ask(SUBMIT, 0, envelope(TX, tx, signature), 2);
+		ArrayValue reply = ask(SUBMIT, chain, envelope(TX, tx, signature), 2);
 
 		must(number(reply.get(2)) == FINAL, "the outcome is not known yet");
 		ArrayValue receipt = unpack(bytes(reply.get(7)));

@@ -113,6 +113,7 @@ local hello = ask(HELLO, fields(uint(6), text "client.lua",
 	fields(), bytes(network), bytes(key)))
 must(hello[4] == network and hello[5] == node, "this is another network or node")
 local status = ask(STATUS_QUERY, fields(uint(0)))
+local chain = status[7][1][1]
 
 local aircraft = hex(random(16)):upper() -- a pseudonym
 local none = uint(0)
@@ -123,7 +124,7 @@ local tx = fields(bytes(random(16)), bytes(key), uint(os.time() * 1000 + 60000),
 	fields(fields(uint(RESERVE), bytes(reserve))))
 local signed = "perch/1/tx\0" .. network .. tx
 local signature = fill(64, "crypto_sign_detached", nil, signed, #signed, secret)
-local reply = ask(SUBMIT, fields(uint(0), bytes(envelope(TX, tx, signature)), uint(2)))
+local reply = ask(SUBMIT, fields(uint(chain), bytes(envelope(TX, tx, signature)), uint(2)))
 
 must(reply[3] == FINAL, "the outcome is not known yet")
 local hash, refusal, operations = unpack(msgpack.unpack(reply[8]))

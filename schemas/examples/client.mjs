@@ -76,7 +76,7 @@ const hello = await ask(HELLO, 6, "client.mjs", [], network,
 	key.publicKey);
 must(same(hello[3], network) && same(hello[4], node),
 	"this is another network or node");
-const [name, , release] = await ask(STATUS_QUERY, 0);
+const [name, , release, , , , [[chain]]] = await ask(STATUS_QUERY, 0);
 
 const aircraft = randomBytes(16).toString("hex").toUpperCase(); // a pseudonym
 const reserve = encode(["haneda", "A", start, start + 300000, aircraft,
@@ -86,7 +86,7 @@ const tx = encode([randomBytes(16), key.publicKey, Date.now() + 60000, 0,
 	[[RESERVE, reserve]]]);
 const signature = sodium.crypto_sign_detached(
 	Buffer.concat([Buffer.from("perch/1/tx\0"), network, tx]), key.privateKey);
-const reply = await ask(SUBMIT, 0, envelope(TX, tx, signature), 2);
+const reply = await ask(SUBMIT, chain, envelope(TX, tx, signature), 2);
 
 must(reply[2] === FINAL, "the outcome is not known yet");
 const [hash, refusal, operations] = decode(reply[7]);

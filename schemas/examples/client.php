@@ -86,7 +86,7 @@ try {
 $hello = ask(HELLO, fields(msgpack_pack(6), msgpack_pack('client.php'),
 	msgpack_pack([]), bytes($network), bytes($key)));
 must([$hello[3], $hello[4]] === [$network, $node], 'this is another network or node');
-[$name, , $release] = ask(STATUS_QUERY, msgpack_pack([0]));
+[$name, , $release, , , , [[$chain]]] = ask(STATUS_QUERY, msgpack_pack([0]));
 
 $aircraft = strtoupper(bin2hex(random_bytes(16))); // a pseudonym
 $reserve = fields(...array_map('msgpack_pack', ['haneda', 'A', $start,
@@ -96,7 +96,7 @@ $valid_until = (int)(microtime(true) * 1000) + 60000;
 $tx = fields(bytes(random_bytes(16)), bytes($key), msgpack_pack($valid_until),
 	msgpack_pack(0), fields(fields(msgpack_pack(RESERVE), bytes($reserve))));
 $signature = sodium_crypto_sign_detached("perch/1/tx\0$network$tx", $secret);
-$reply = ask(SUBMIT, fields(msgpack_pack(0),
+$reply = ask(SUBMIT, fields(msgpack_pack($chain),
 	bytes(envelope(TX, $tx, $signature)), msgpack_pack(2)));
 
 must($reply[2] === FINAL_STATUS, 'the outcome is not known yet');

@@ -91,7 +91,8 @@ sub ask($type, @fields) {
 my @hello = ask(HELLO, uint(6), text('client.pl'), fields(),
 	bytes($network, $key));
 must($hello[3] eq $network && $hello[4] eq $node, 'this is another network or node');
-my ($name, undef, $release) = ask(STATUS_QUERY, uint(0));
+my ($name, $release, $chains) = (ask(STATUS_QUERY, uint(0)))[0, 2, 6];
+my $chain = $chains->[0][0];
 
 my $aircraft = uc random_bytes_hex(16); # a pseudonym
 my $reserve = fields(text('haneda', 'A'), uint($start, $start + 300000),
@@ -100,7 +101,7 @@ my $reserve = fields(text('haneda', 'A'), uint($start, $start + 300000),
 my $tx = fields(bytes(random_bytes(16), $key), uint(int(time * 1000) + 60000, 0),
 	fields(fields(uint(RESERVE), bytes($reserve))));
 my $signature = $pair->sign_message("perch/1/tx\0$network$tx");
-my @reply = ask(SUBMIT, uint(0), bytes(envelope(TX, $tx, $signature)), uint(2));
+my @reply = ask(SUBMIT, uint($chain), bytes(envelope(TX, $tx, $signature)), uint(2));
 
 must($reply[2] == FINAL, 'the outcome is not known yet');
 my ($hash, $refusal, $operations) = @{$as_bytes->unpack($reply[7])};

@@ -68,7 +68,8 @@ except zmq.ZMQError:
 
 hello = ask(HELLO, 6, "client.py", [], network, key)
 must(hello[3:5] == [network, node], "this is another network or node")
-name, _, release = ask(STATUS_QUERY, 0)[:3]
+name, _, release, _, _, _, chains = ask(STATUS_QUERY, 0)[:7]
+chain = chains[0][0]
 
 aircraft = os.urandom(16).hex().upper()  # a pseudonym
 reserve = msgpack.packb(["haneda", "A", start, start + 300000, aircraft,
@@ -77,7 +78,7 @@ reserve = msgpack.packb(["haneda", "A", start, start + 300000, aircraft,
 valid_until = int(time.time() * 1000) + 60000
 tx = msgpack.packb([os.urandom(16), key, valid_until, 0, [[RESERVE, reserve]]])
 signed = sodium.crypto_sign(b"perch/1/tx\0" + network + tx, secret)
-reply = ask(SUBMIT, 0, envelope(TX, tx, signed[:64]), 2)
+reply = ask(SUBMIT, chain, envelope(TX, tx, signed[:64]), 2)
 
 must(reply[2] == FINAL, "the outcome is not known yet")
 tx_hash, code, operations = msgpack.unpackb(reply[7])

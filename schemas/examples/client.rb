@@ -77,7 +77,8 @@ end
 
 hello = ask(HELLO, 6, "client.rb", [], network, KEY)
 must(hello[3, 2] == [network, node], "this is another network or node")
-name, _, release = ask(STATUS_QUERY, 0)
+name, _, release, _, _, _, chains = ask(STATUS_QUERY, 0)
+chain = chains[0][0]
 
 aircraft = RbNaCl::Random.random_bytes(16).unpack1("H*").upcase # a pseudonym
 reserve = ["haneda", "A", start, start + 300_000, aircraft,
@@ -86,7 +87,7 @@ reserve = ["haneda", "A", start, start + 300_000, aircraft,
 valid_until = (Time.now.to_f * 1000).to_i + 60_000
 tx = [RbNaCl::Random.random_bytes(16), KEY, valid_until, 0, [[RESERVE, reserve]]].to_msgpack
 signature = pair.sign("perch/1/tx\0".b + network + tx)
-reply = ask(SUBMIT, 0, envelope(TX, tx, signature), 2)
+reply = ask(SUBMIT, chain, envelope(TX, tx, signature), 2)
 
 must(reply[2] == FINAL, "the outcome is not known yet")
 hash, refusal, operations = MessagePack.unpack(reply[7])

@@ -150,6 +150,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     must(hello[3].bytes() == network && hello[4].bytes() == node,
         "this is another network or node")?;
     let status = client.ask(STATUS_QUERY, [0])?;
+    let chain = status[6].list()[0].list()[0].uint();
 
     let aircraft = hex(&random::<16>()).to_uppercase(); // a pseudonym
     let none = Bytes::new(&[]);
@@ -166,7 +167,8 @@ fn main() -> Result<(), Box<dyn Error>> {
             signed.len() as u64, secret.as_ptr());
         sodium::crypto_generichash(hash.as_mut_ptr(), 32, tx.as_ptr(), tx.len() as u64, null(), 0);
     }
-    let reply = client.ask(SUBMIT, (0, Bytes::new(&client.envelope(TX, &tx, &signature)), 2))?;
+    let reply = client.ask(SUBMIT,
+        (chain, Bytes::new(&client.envelope(TX, &tx, &signature)), 2))?;
 
     must(reply[2].uint() == FINAL, "the outcome is not known yet")?;
     let receipt = unpack(reply[7].bytes())?;

@@ -120,7 +120,7 @@ END
 # shellcheck disable=SC2046
 install $(for language; do line needs "$language"; done)
 
-"$root/run/cluster.sh" up --nodes 2 --dir "$dir/cluster" >cluster.log ||
+"$root/run/cluster.sh" up --nodes 2 --engine bft --dir "$dir/cluster" >cluster.log ||
 	fail "the nodes do not start: $(cat cluster.log)"
 ipv4=$(describe 0) ipv6=""
 if grep -qs '^0*1 ' /proc/net/if_inet6; then # move the second node to [::1]
