@@ -89,7 +89,9 @@ def ratio(one, other, field, unit, more=lambda results: ""):
         dividend, divisor = results.get(one, field), results.get(other, field)
         each = [x / y for x, y in zip(results.all(one, field), results.all(other, field))]
         noise = (
-            f"; in {len(each)} rounds, {min(each):.2f} to {max(each):.2f}" if len(each) > 1 else ""
+            f"; range of {len(each)} rounds: {min(each):.2f} to {max(each):.2f}"
+            if len(each) > 1
+            else ""
         )
         return (
             dividend / divisor,
@@ -106,14 +108,14 @@ def plain(name, field):
 def busiest(name):
     return lambda results: (
         results.get(name, "busiest_us"),
-        f"the client needs {results.get(name, 'client_us'):.0f} µs",
+        f"in addition, the client needs {results.get(name, 'client_us'):.0f} µs",
     )
 
 
 def booking(name):
     return lambda results: (
         results.get(name, "p50_ms"),
-        f"99 % within {number(results.get(name, 'p99_ms'))} ms",
+        f"99th percentile: {number(results.get(name, 'p99_ms'))} ms",
     )
 
 
@@ -129,8 +131,8 @@ def events_of_wait(results):
         results.get("country_wait", field) for field in ("seconds", "fetched_s", "joined_s")
     )
     return (
-        f"; runs of {seconds:.0f} s, in which a new node had the whole state after"
-        f" {fetched:.0f} s, and had caught up after {joined:.0f}"
+        f"; each round lasted {seconds:.0f} s; the new node had the state after"
+        f" {fetched:.0f} s, and had caught up after {joined:.0f} s"
     )
 
 
@@ -167,7 +169,8 @@ def peak(results):
     *voters, newcomer = map(number, peaks.values())
     return (
         max(peaks.values()),
-        f"voters {', '.join(voters)}; the new node {newcomer}{size_of('country_wait')(results)}",
+        f"existing nodes {', '.join(voters)} MB; new node {newcomer} MB"
+        f"{size_of('country_wait')(results)}",
     )
 
 
@@ -175,12 +178,12 @@ def port_memory(results):
     after, ports, before = (
         number(results.get("port", field)) for field in ("after_mb", "ports", "before_mb")
     )
-    return results.get("port", "kb"), f"{after} MB with {ports} ports, {before} with 20"
+    return results.get("port", "kb"), f"{after} MB with {ports} ports, {before} MB with 20 ports"
 
 
 def log_size(results):
     return (
-        f"; {results.get('long_log', 'log_gb'):.1f} GB in "
+        f"; the long log has {results.get('long_log', 'log_gb'):.1f} GB in "
         f"{number(results.get('long_log', 'blocks'))} blocks, and "
         f"{results.get('long_log', 'index_gb'):.1f} GB of index"
     )
@@ -193,173 +196,227 @@ MS, RATE = ("p50_ms", "ms"), ("per_second", "requests/s")
 TABLES = {
     "Ports and flights": [
         port_row(
-            "From a request to land to the pad's order, at a booked port behind 100 ms",
+            "100 ms link: landing latency at a booked port", "flights", "landing_ms", "ms", "<= 450"
+        ),
+        port_row(
+            "100 ms link: landing latency at an empty port",
             "flights",
-            "landing_ms",
+            "empty_landing_ms",
             "ms",
             "<= 450",
         ),
-        port_row("The same at an empty port", "flights", "empty_landing_ms", "ms", "<= 450"),
-        port_row("A take-off at a booked port", "flights", "take_off_ms", "ms", "<= 550"),
         port_row(
-            "The slowest of these take-offs", "flights", "slowest_take_off_ms", "ms", "<= 550"
-        ),
-        port_row("A take-off at an empty port", "flights", "empty_take_off_ms", "ms", "<= 550"),
-        port_row("Completed flights", "flights", "completed_percent", "%", ">= 100"),
-        port_row("Data of an idle booked port behind 100 ms", "flights", "idle_mb", "MB a day"),
-        port_row("While it waits for a reservation", "flights", "waiting_mb", "MB a day"),
-        port_row(
-            "While aircraft take off or land there all the time", "flights", "flying_mb", "MB a day"
-        ),
-        port_row("More data for each take-off or landing", "flights", "movement_kb", "kB"),
-        port_row("An island's month", "flights", "month_gb", "GB"),
-        port_row(
-            "Behind 600 ms: time in which a waiting port can clear nothing",
-            "far",
-            "cut_off_percent",
-            "%",
-            "<= 2",
+            "100 ms link: take-off latency at a booked port",
+            "flights",
+            "take_off_ms",
+            "ms",
+            "<= 550",
         ),
         port_row(
-            "Behind 600 ms: the same for a port with flights",
+            "100 ms link: highest take-off latency at a booked port",
+            "flights",
+            "slowest_take_off_ms",
+            "ms",
+            "<= 550",
+        ),
+        port_row(
+            "100 ms link: take-off latency at an empty port",
+            "flights",
+            "empty_take_off_ms",
+            "ms",
+            "<= 550",
+        ),
+        port_row("100 ms link: completed flights", "flights", "completed_percent", "%", ">= 100"),
+        port_row("100 ms link: traffic of an idle port", "flights", "idle_mb", "MB a day"),
+        port_row("100 ms link: traffic of a busy port", "flights", "waiting_mb", "MB a day"),
+        port_row(
+            "100 ms link: traffic of a port with continuous take-offs or landings",
+            "flights",
+            "flying_mb",
+            "MB a day",
+        ),
+        port_row(
+            "100 ms link: additional traffic for each take-off or landing",
+            "flights",
+            "movement_kb",
+            "kB",
+        ),
+        port_row("100 ms link: monthly traffic of a small port", "flights", "month_gb", "GB"),
+        port_row("600 ms link: downtime of a busy port", "far", "cut_off_percent", "%", "<= 2"),
+        port_row(
+            "600 ms link: downtime of a port with flights",
             "far",
             "flying_cut_off_percent",
             "%",
             "<= 2",
         ),
-        port_row("Behind 600 ms: completed flights", "far", "completed_percent", "%", ">= 100"),
-        port_row("Behind 600 ms: from a request to land to the order", "far", "landing_ms", "ms"),
+        port_row("600 ms link: completed flights", "far", "completed_percent", "%", ">= 100"),
+        port_row("600 ms link: landing latency", "far", "landing_ms", "ms"),
         port_row(
-            "With one node frozen: time in which a waiting port can clear nothing",
+            "600 ms link, one node paused: downtime of a busy port",
             "frozen",
             "cut_off_percent",
             "%",
             "<= 2",
         ),
         port_row(
-            "With one node frozen: the same for a port with flights",
+            "600 ms link, one node paused: downtime of a port with flights",
             "frozen",
             "flying_cut_off_percent",
             "%",
             "<= 2",
         ),
         port_row(
-            "With one node frozen: completed flights", "frozen", "completed_percent", "%", ">= 100"
+            "600 ms link, one node paused: completed flights",
+            "frozen",
+            "completed_percent",
+            "%",
+            ">= 100",
         ),
         port_row(
-            "With 2 % of the packets lost: completed flights",
+            "600 ms link, 2 % packet loss: completed flights",
             "lossy",
             "completed_percent",
             "%",
             ">= 100",
         ),
         port_row(
-            "With that loss: time in which a waiting port can clear nothing",
+            "600 ms link, 2 % packet loss: downtime of a busy port", "lossy", "cut_off_percent", "%"
+        ),
+        port_row(
+            "600 ms link, 2 % packet loss: traffic of an idle port", "lossy", "idle_mb", "MB a day"
+        ),
+        port_row(
+            "600 ms link, 2 % packet loss: traffic of a busy port",
             "lossy",
-            "cut_off_percent",
-            "%",
-        ),
-        port_row("With that loss: data of an idle port", "lossy", "idle_mb", "MB a day"),
-        port_row("With that loss: data of a waiting port", "lossy", "waiting_mb", "MB a day"),
-        port_row("With that loss: an island's month", "lossy", "month_gb", "GB"),
-        port_row(
-            "Behind 1,200 ms: time in which a waiting port can clear nothing",
-            "far",
-            "farthest_cut_off_percent",
-            "%",
-            "<= 2",
+            "waiting_mb",
+            "MB a day",
         ),
         port_row(
-            "Behind 1,200 ms: the same for a port with flights",
+            "600 ms link, 2 % packet loss: monthly traffic of a small port",
+            "lossy",
+            "month_gb",
+            "GB",
+        ),
+        port_row(
+            "1,200 ms link: downtime of a busy port", "far", "farthest_cut_off_percent", "%", "<= 2"
+        ),
+        port_row(
+            "1,200 ms link: downtime of a port with flights",
             "far",
             "farthest_flying_cut_off_percent",
             "%",
         ),
         port_row(
-            "Behind 1,200 ms: completed flights", "far", "farthest_completed_percent", "%", ">= 100"
+            "1,200 ms link: completed flights", "far", "farthest_completed_percent", "%", ">= 100"
         ),
+        port_row("Many controllers: controllers with no downtime", "crowd", "current", ""),
         port_row(
-            "Controllers that were connected at once, and never lost the ledger",
+            "Many controllers: highest CPU load of a server",
             "crowd",
-            "current",
-            "",
+            "busiest_percent",
+            "% of a core",
         ),
+        port_row("Many controllers: highest memory use of a server", "crowd", "busiest_mb", "MB"),
         port_row(
-            "Most processor time of a server meanwhile", "crowd", "busiest_percent", "% of a core"
+            "Many controllers: highest traffic of a server", "crowd", "busiest_kb_a_second", "kB/s"
         ),
-        port_row("Most memory of a server", "crowd", "busiest_mb", "MB"),
-        port_row("Most traffic of a server", "crowd", "busiest_kb_a_second", "kB/s"),
     ],
-    "A booking": [
-        ("Time until a booking is final and verified", "ms", "", booking("near")),
-        ("With 16 ms each way between the nodes", "ms", "", booking("distant")),
-        ("The same with 3 distant `raft` nodes", "ms", "", booking("distant_raft")),
+    "Booking latency": [
+        ("4 `bft` nodes, no delay between the nodes", "ms", "", booking("near")),
+        ("4 `bft` nodes, 16 ms each way between the nodes", "ms", "", booking("distant")),
+        ("3 `raft` nodes, 16 ms each way between the nodes", "ms", "", booking("distant_raft")),
     ],
     "Against other systems": [
-        ("Throughput of 8 companies", "requests/s", "", plain("perch_companies", "per_second")),
+        ("Batching clients: throughput", "requests/s", "", plain("perch_companies", "per_second")),
         (
-            "Against PostgreSQL with a synchronous standby",
+            "Batching clients: throughput relative to PostgreSQL with 64 clients",
             "times",
             "",
             ratio("perch_companies", "postgresql_64", *RATE),
         ),
         (
-            "Against PostgreSQL with 8 inserts in a statement",
+            "Batching clients: throughput relative to PostgreSQL with 8 batching clients",
             "times",
             "",
             ratio("perch_companies", "postgresql_batches", *RATE),
         ),
-        ("Against etcd with 3 members", "times", "", ratio("perch_companies", "etcd_64", *RATE)),
-        ("Against 3 `raft` nodes", "times", "", ratio("perch_companies", "raft_companies", *RATE)),
-        ("Throughput of 64 separate wallets", "requests/s", "", plain("perch_64", "per_second")),
-        ("Time of one client's reservation", "ms", "", plain("perch_1", "p50_ms")),
-        ("Against PostgreSQL (less is better)", "times", "", ratio("perch_1", "postgresql_1", *MS)),
-        ("Against etcd", "times", "", ratio("perch_1", "etcd_1", *MS)),
-        ("Against `raft`", "times", "", ratio("perch_1", "raft_1", *MS)),
         (
-            "Processor time of a request on the busiest machine: Perch with 8 companies",
+            "Batching clients: throughput relative to etcd with 64 clients",
+            "times",
+            "",
+            ratio("perch_companies", "etcd_64", *RATE),
+        ),
+        (
+            "Batching clients: throughput relative to Perch with 3 `raft` nodes",
+            "times",
+            "",
+            ratio("perch_companies", "raft_companies", *RATE),
+        ),
+        ("64 separate clients: throughput", "requests/s", "", plain("perch_64", "per_second")),
+        ("Single client: latency", "ms", "", plain("perch_1", "p50_ms")),
+        (
+            "Single client: latency relative to PostgreSQL",
+            "times",
+            "",
+            ratio("perch_1", "postgresql_1", *MS),
+        ),
+        ("Single client: latency relative to etcd", "times", "", ratio("perch_1", "etcd_1", *MS)),
+        (
+            "Single client: latency relative to Perch with 3 `raft` nodes",
+            "times",
+            "",
+            ratio("perch_1", "raft_1", *MS),
+        ),
+        (
+            "CPU time per request on the busiest server: Perch with 8 batching clients",
             "µs",
             "",
             busiest("perch_companies"),
         ),
-        ("PostgreSQL", "µs", "", busiest("postgresql_64")),
-    ],
-    "A country": [
         (
-            "Throughput of 8 companies, against the empty ledger",
+            "CPU time per request on the busiest server: PostgreSQL with 64 clients",
+            "µs",
+            "",
+            busiest("postgresql_64"),
+        ),
+    ],
+    "A national ledger": [
+        (
+            "Throughput, relative to the empty ledger",
             "times",
             ">= 0.9",
             ratio("country_load", "empty_load", *RATE, size_of("country_load")),
         ),
         (
-            "The same while nodes write snapshots and one joins",
+            "Throughput during snapshots and a join, relative to the empty ledger",
             "times",
             "",
             ratio("country_wait", "empty_wait", *RATE),
         ),
         (
-            "Longest wait of a client meanwhile, against the empty ledger",
+            "Highest latency during snapshots and a join, relative to the empty ledger",
             "times",
             "<= 3",
             ratio("country_wait", "empty_wait", "max_ms", "ms", events_of_wait),
         ),
         (
-            "The same during a backup of the leader",
+            "Highest latency during a backup of the leader, relative to the empty ledger",
             "times",
             "<= 3",
             ratio("country_backup", "empty_backup", "max_ms", "ms", backup_size),
         ),
         (
-            "The same while a day's reservations end together",
+            "Highest latency during a mass expiry, relative to the empty ledger",
             "times",
             "<= 3",
             ratio("country_ending", "empty_ending", "max_ms", "ms", ended),
         ),
-        ("Elections meanwhile", "", "<= 0", elections),
-        ("Peak of a node's memory", "MB", "<= 800", peak),
-        ("Memory of a port without reservations", "kB", "<= 8", port_memory),
+        ("Leader elections during these three events", "", "<= 0", elections),
+        ("Peak memory of a node during snapshots and a join", "MB", "<= 800", peak),
+        ("Memory that a node needs for each port, without reservations", "kB", "<= 8", port_memory),
         (
-            "Start with a long log, against the same state without it",
+            "Start-up time of a node with a long log, relative to a short log",
             "times",
             "<= 1.5",
             ratio("long_log", "short_log", "ms", "ms", log_size),
@@ -437,7 +494,7 @@ def text(directory):
 
 
 def markdown(rows):
-    out = ["| | result | target | measured |", "|---|---|---|---|"]
+    out = ["| measurement | result | target | details |", "|---|---|---|---|"]
     for what, value, target, word, detail in rows:
         goal = target.replace("<=", "≤").replace(">=", "≥")
         goal += "" if word in ("", "met") else f" **{word.lower()}**"

@@ -2,13 +2,13 @@
 
 # Each column has its heading, and the increase below which growth is taken for noise.
 COLUMNS = {
-    "client_ms": ("client ms", 5),
-    "servers_ms": ("servers ms", 2),
+    "client_ms": ("client CPU ms", 5),
+    "servers_ms": ("server CPU ms", 2),
     "elapsed_ms": ("elapsed ms", None),
     "trips": ("round trips", 10),
-    "kb": ("kB", 10),
+    "kb": ("traffic kB", 10),
     "client_mb": ("client MB", 10),
-    "servers_mb": ("servers +MB", 10),
+    "servers_mb": ("server +MB", 10),
     "response_kb": ("response kB", None),
 }
 TOLERANCE = 1.5  # a cost may grow by this factor more than the response
@@ -56,7 +56,7 @@ def comparison(row):
 def cells(rows, has_other):
     """Yield the headings, and then the cells of each call."""
     headings = [heading for heading, _ in COLUMNS.values()]
-    yield ["call", *headings, "growth (response)", *["against"] * has_other, "remarks"]
+    yield ["call", *headings, "CPU growth (response growth)", *["against"] * has_other, "remarks"]
     for row in rows:
         sizes = {size: row["new_" + size] for size in ("small", "large")}
         line = [" / ".join(short(each.get(name)) for each in sizes.values()) for name in COLUMNS]

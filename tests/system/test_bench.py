@@ -66,7 +66,7 @@ def verdicts_of(companies, **more):
         page = report.with_tables(
             (ROOT / "run/docs/internals/performance.md").read_text(), directory
         )
-        ((_, value, _, word, _),) = rows_of(directory, "A country")
+        ((_, value, _, word, _),) = rows_of(directory, "A national ledger")
     assert f"| {value} | ≥ 0.9" in page, page
     return word
 
@@ -103,8 +103,8 @@ def test_ports_are_measured():
     parts = "--only flights --only lossy --only crowd"
     sizes = "--flights 1 --controllers 2 --duration 1"
     missing = measure(["Ports and flights"], *split(parts), *split(sizes))
-    assert all(text.startswith(("Behind", "With")) for text in missing), missing
-    assert not lossy_link.is_possible() or "With that loss: data of an idle port" not in missing
+    assert all(text.startswith(("600 ms", "1,200 ms")) for text in missing), missing
+    assert not lossy_link.is_possible() or not any("idle port" in text for text in missing)
 
 
 def has_account():
@@ -118,7 +118,7 @@ def has_account():
 def test_the_systems_are_compared():
     has_peers = peers.are_installed() and not why_no_etcd() and has_account()
     missing = measure(
-        ["Against other systems", "A booking"],
+        ["Against other systems", "Booking latency"],
         *split("--only compare --only booking --no-real-time --seconds 1 --rounds 1"),
         *["--peers"] * has_peers,
     )
@@ -173,7 +173,7 @@ def test_the_sweep_reaches_the_manual(tmp_path):
 
 def test_a_small_country_is_measured():
     missing = measure(
-        ["A country"],
+        ["A national ledger"],
         "country",
         *split("--ports 50 --reservations 2000 --seconds 1 --rounds 1"),
         "--log-gb",
@@ -198,5 +198,5 @@ def test_a_fetch_of_a_half_filled_state_is_void():
                     },
                     file,
                 )
-            ((_, _, _, word, _),) = rows_of(directory, "A country")
+            ((_, _, _, word, _),) = rows_of(directory, "A national ledger")
         assert word == wanted, f"{word} in place of {wanted}"
