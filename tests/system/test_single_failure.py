@@ -86,7 +86,7 @@ class World:
 
         for name in self.pages:
             self.await_recovery(name)
-        self.take_off()  # the first block
+        self.take_off()
         self.await_recovery("spare")
         cluster.wait_rows("kansai", event="synced", synced=True)
 

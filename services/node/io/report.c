@@ -44,10 +44,11 @@ static bool must_announce(const struct io *io)
 	uint8_t supported = protocol_supported();
 	uint8_t announced = state_node_protocol(state, &io->config.self->key);
 
-	/* `bft` makes no block without a transaction. Nothing can be proved
-	 * before the first block, so no port would become ready. */
+	/* `bft` and `etcd` make no block without a transaction. Nothing can be
+	 * proved before the first block, so no port would become ready. */
 	if (state_height(state) == 0 &&
-		replica_epoch(io->replica).engine == CHAIN_BFT)
+		(replica_epoch(io->replica).engine == CHAIN_BFT ||
+			replica_epoch(io->replica).engine == CHAIN_ETCD))
 		return true;
 	return announced != supported &&
 	       (supported > state_protocol(state).version ||
