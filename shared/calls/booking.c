@@ -115,8 +115,10 @@ static bool close_once(struct perch_call *call,
 
 	perch_tx_start(&tx, PERCH_ALL);
 	enum perch_err err = perch_tx_close_pad(&tx, op);
-	return err == PERCH_OK ? perch_transact(call, &tx, out)
-			       : call_fail_with(call, err);
+	if (err == PERCH_OK)
+		return perch_transact(call, &tx, out);
+	(void)call_fail_with(call, err);
+	return false;
 }
 
 bool perch_close_pad_fully(struct perch_call *call,

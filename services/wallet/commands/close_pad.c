@@ -112,6 +112,7 @@ static bool preview(struct wallet *wallet, const struct perch_tx *tx)
 		return true;
 	}
 
+	CHECK(result.tx_status != NULL);
 	unsigned ended = result.tx_status->ops[0].ended;
 	unsigned moved = result.tx_status->ops[0].diverted;
 	if (ended + moved == 0)

@@ -3,6 +3,7 @@
  *
  * The port's controller answers with a clearance, or not at all.
  */
+#include "base/check.h"
 #include "wallet/destination.h"
 #include "wallet/steps.h"
 #include "wallet/values.h"
@@ -115,6 +116,7 @@ static void explain_take_off(
 static int finish_granted(struct wallet *wallet, const struct perch_id *id,
 	const struct result *result)
 {
+	CHECK(result != NULL);
 	int code = wallet_print_result(wallet, result);
 
 	fflush(stdout);
