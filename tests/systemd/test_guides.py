@@ -59,6 +59,17 @@ class Network(Containers):
         self.do("desk", f"perch-wallet request-clearance {reservation} --config {operator}.conf")
         until(lambda: re.search(states, self.wallet(f"status {reservation}")), 60, states)
 
+    def release_pads(self):
+        """Override the stop that a restore or a reset places on all pads."""
+        (stop,) = until(
+            lambda: json.loads(self.wallet("inquire haneda --json"))["stops"], 60, "the stop"
+        )
+        self.do(
+            "tower2",
+            f"sudo perch-wallet release-pad --port haneda --all-pads --number {stop['number']}"
+            " --override --genesis genesis.zpl --key /etc/perch/controller.key",
+        )
+
     def take_off(self, operator, number):
         """Return the landing's id once the aircraft is in the air."""
         booked = self.wallet(
@@ -184,7 +195,9 @@ def check_shared_disk(network):
 
 
 def check_flight_log(network):
-    log = network.wallet("history --csv --port haneda", "second")  # a key of the authority
+    export = "perch-wallet history --csv --port haneda --config second.conf"  # of the authority
+    code, log, err = network.shell("desk", export)
+    assert code == 3 and "restored from a backup" in err, err
     rows = list(csv.DictReader(log.lstrip("\ufeff").splitlines()))
     landed = [row["aircraft"] for row in rows if row["landed"] and row["cleared"]]
     assert sorted(landed) == sorted(f"JA{number}" for number in range(len(IN_FLIGHT))), rows
@@ -195,6 +208,8 @@ def follow_in_flight(network, title, section):
     operator = "carol" if title == "A company leaves" else "pilot"
     landing = network.take_off(operator, IN_FLIGHT.index(title))
     network.follow(section)
+    if title in ("Back up, and restore", "Most nodes are lost"):
+        network.release_pads()
 
     # This landing needs the evaluator that has moved.
     if title == "An evaluator":
