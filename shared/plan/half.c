@@ -79,6 +79,7 @@ bool half_is_on_pad(const struct half *half)
 bool half_changes_aircraft(const struct half *half)
 {
 	return half->row != NULL &&
+	       half->aircraft != half->row->record.aircraft &&
 	       strcmp(half->aircraft, half->row->record.aircraft) != 0;
 }
 

@@ -55,18 +55,20 @@ static struct period flight_time(
 		latest_of(own.end, other->end)};
 }
 
-static bool keeps_busy(
-	const struct half *other, const struct half *half, struct period time)
+static bool shares_aircraft(const struct half *other, const struct half *half)
+{
+	return half->aircraft[0] != '\0' &&
+	       strcmp(present_aircraft(other), half->aircraft) == 0;
+}
+
+static bool keeps_busy(const struct half *other, struct period time)
 {
 	const struct half *pair =
 		other->is_split ? NULL : half_live_pair(other);
 	struct period busy =
 		flight_time(other->at, pair != NULL ? &pair->at : NULL);
 
-	return busy.from < time.until && time.from < busy.until &&
-	       other != half && other != half->pair &&
-	       half->aircraft[0] != '\0' &&
-	       strcmp(present_aircraft(other), half->aircraft) == 0;
+	return busy.from < time.until && time.from < busy.until;
 }
 
 static bool needs_no_time(const struct half *half, struct pad_time time)
@@ -89,22 +91,24 @@ static bool is_on_pad_of(
 bool steps_wait_for(
 	const struct half *half, struct pad_time time, const struct half *other)
 {
-	const struct half *pair = half_live_pair(half);
-
 	if (other == half || half->is_gone || !other->is_booked)
 		return false;
 	if (is_on_pad_of(other, half, time))
 		return true;
-	if (other == pair)
-		return (half_is_take_off(half) ? other->at.start - time.start
+	if (other == half->pair)
+		return half_live_pair(half) != NULL &&
+		       (half_is_take_off(half) ? other->at.start - time.start
 					       : time.start - other->at.start) <
-		       PAIR_FLIGHT_MS_MIN;
+			       PAIR_FLIGHT_MS_MIN;
+	if (!shares_aircraft(other, half))
+		return false;
 
+	const struct half *pair = half_live_pair(half);
 	bool is_busy_already =
 		needs_no_time(half, time) &&
 		(pair == NULL || needs_no_time(pair, pair->want));
 	return (!is_busy_already || half_changes_aircraft(half)) &&
-	       keeps_busy(other, half,
+	       keeps_busy(other,
 		       flight_time(time, pair != NULL ? &pair->want : NULL));
 }
 
