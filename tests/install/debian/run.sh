@@ -83,6 +83,14 @@ mount --rbind /dev "$root/dev"
 mount --rbind /sys "$root/sys"
 mount -t proc proc "$root/proc"
 
+# Debian's installer also enables the security archive. Only that archive has
+# Clang 22 for Debian 12.
+security=$(apt-get indextargets --format '$(REPO_URI)' \
+	'Created-By: Packages' 'Label: Debian-Security' | head -n 1)
+echo "deb ${security:-http://security.debian.org/debian-security} $suite-security main" \
+	>>"$root/etc/apt/sources.list"
+chroot "$root" apt-get -qq update
+
 # Debian's own GCC and CMake are too old.
 chroot "$root" apt-get -qq install --no-install-recommends clang-22 gcc >/dev/null
 micromamba create --quiet --yes --prefix "$root/opt/cmake" \
