@@ -502,6 +502,15 @@ def markdown(rows):
     return "\n".join(out) + "\n"
 
 
+def with_table(page, heading, table):
+    """Replace the table of a section that has the same column headings."""
+    columns = re.escape(table.partition("\n")[0])
+    old = re.search(rf"^## {heading}\n(?:(?!## ).*\n)*?({columns}\n(?:\|.*\n)+)", page, re.M)
+    if not old:
+        sys.exit("run/bench.sh: the page has no table of results under the heading " + heading)
+    return page[: old.start(1)] + table + page[old.end(1) :]
+
+
 def with_tables(page, directory):
     """Return a page in which each table that has results is replaced."""
     results = Results(directory)
@@ -513,10 +522,7 @@ def with_tables(page, directory):
     if sweep := lines(Path(directory, "sweep.jsonl")):
         tables["The sweep"] = sweep_report.markdown(sweep)
     for heading, table in tables.items():
-        before, line, after = page.partition(f"\n## {heading}\n")
-        if not line:
-            sys.exit("run/bench.sh: the page has no heading " + heading)
-        page = before + line + re.sub(r"(^\|.*\n)+", lambda _: table, after, count=1, flags=re.M)
+        page = with_table(page, heading, table)
     return page
 
 

@@ -171,6 +171,11 @@ def test_the_sweep_reaches_the_manual(tmp_path):
     assert "| - / 1,234 |" in page and "| FAILED (small): a / b |\n\n| column |" in page, page
 
 
+def test_results_replace_no_other_table_of_their_section():
+    page = "## Flights\n\n| term |\n| link |\n\n| result |\n| {} |\n\nText.\n"
+    assert report.with_table(page.format(1), "Flights", "| result |\n| 2 |\n") == page.format(2)
+
+
 def test_a_small_country_is_measured():
     missing = measure(
         ["A national ledger"],
